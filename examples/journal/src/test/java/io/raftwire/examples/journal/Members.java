@@ -40,9 +40,13 @@ public final class Members implements AutoCloseable {
 
   /** Makes the others dial a founder through a proxy. Call it before the first start. */
   public TcpProxy proxy(int id) {
-    TcpProxy proxy = new TcpProxy(URI.create(urls.get(id - 1)).getPort());
+    TcpProxy proxy = new TcpProxy(peerPort(id));
     founders.set(id - 1, proxy.url());
     return proxy;
+  }
+
+  public int peerPort(int id) {
+    return URI.create(urls.get(id - 1)).getPort();
   }
 
   public URI uri(int id, String path) {

@@ -23,7 +23,7 @@ final class PageContent {
           cluster-rows.js cluster-section.js cluster.js dashboard.js dom.js format.js
           glossary.js graph.js host-section.js links-table.js main.js matrix.js meters.js
           names.js parts.js queues-section.js raft-section.js timeline.js traffic-section.js
-          traffic.js view.js
+          traffic.js trends.js verdict.js view.js
           """
               .split("\\s+"));
 

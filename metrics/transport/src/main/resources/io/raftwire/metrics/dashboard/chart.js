@@ -3,7 +3,7 @@
 
 import uPlot from './uplot.js';
 import {make, rows, set} from './dom.js';
-import {bytes, bytesPerSecond, clock, count, seconds} from './format.js';
+import {bytes, bytesPerSecond, clock, count} from './format.js';
 
 const COLORS = 10;
 const RECENT_SAMPLES = 5;
@@ -11,6 +11,8 @@ const BINARY_STEPS = Array.from({length: 50}, (unused, power) => 2 ** power);
 const FONT = '11px system-ui, sans-serif';
 
 const css = name => getComputedStyle(document.documentElement).getPropertyValue(name);
+
+const colorName = color => (typeof color === 'string' ? `--${color}` : `--line-${color % COLORS}`);
 
 export class Chart {
   #format;
@@ -49,7 +51,10 @@ export class Chart {
     this.#box.addEventListener('blur', () => this.#plot?.setCursor({left: -10, top: -10}));
   }
 
-  /** Draws lines of {label, title, values, color}; the times are in seconds, and the color is a number. */
+  /**
+   * Draws lines of {label, title, values, color, now}. The times are in seconds, a color is a number
+   * or a tone, and `now` replaces the latest value in the legend.
+   */
   show(times, span, lines) {
     // If there are more lines than colors, the largest are drawn.
     const weight = line => line.values.reduce((sum, value) => sum + value, 0);
@@ -65,7 +70,7 @@ export class Chart {
       .filter(line => largest.includes(line))
       .map((line, i) => ({
         ...line,
-        color: `--line-${lines.length > COLORS ? i : (line.color ?? i) % COLORS}`,
+        color: colorName(line.color ?? i),
       }));
     this.omitted = lines.length - largest.length;
     this.#range = [times.at(-1) - span, times.at(-1)];
@@ -172,7 +177,7 @@ export class Chart {
       line => line.label,
       line =>
         make('li', {title: line.title ?? ''}, line.label + (line.values ? ': ' : ''), make('b')),
-      (item, {color, values}) => {
+      (item, {color, values, now}) => {
         if (!values) return;
         item.className = 'key';
         item.style.setProperty('--color', `var(${color})`);
@@ -180,7 +185,7 @@ export class Chart {
           item.lastChild,
           this.#format(
             index === null
-              ? values.slice(-RECENT_SAMPLES).findLast(value => value !== null)
+              ? (now ?? values.slice(-RECENT_SAMPLES).findLast(value => value !== null))
               : values[index],
           ),
         );

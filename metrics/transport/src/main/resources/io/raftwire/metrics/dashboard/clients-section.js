@@ -3,6 +3,7 @@
 
 import {bytes, count, perSecond} from './format.js';
 import {chart, grid, section, tile} from './parts.js';
+import {rateLine} from './traffic.js';
 
 const REQUESTS = 'raftwire.client.requests';
 export function clients() {
@@ -20,7 +21,7 @@ export function clients() {
   // Every status has counters from the start, so only those that have occurred get a line.
   const statuses = ({meters}) =>
     [{status: 'ok'}, ...meters.groups([REQUESTS], ['status']).filter(tags => tags.status !== 'ok')]
-      .map(tags => ({label: tags.status, values: meters.rates(REQUESTS, tags)}))
+      .map(tags => ({label: tags.status, ...rateLine(meters, REQUESTS, tags)}))
       .filter((line, i) => i === 0 || line.values.some(rate => rate > 0));
   return section(
     'Clients',

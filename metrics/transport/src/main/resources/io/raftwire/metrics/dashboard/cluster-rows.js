@@ -1,6 +1,7 @@
 // Copyright 2026 The Raftwire Authors. SPDX-License-Identifier: Apache-2.0
 // The rows of the tables about the cluster.
 
+import {TRANSIENT} from './cluster.js';
 import {bytes, bytesPerSecond, count, seconds} from './format.js';
 
 /** Returns the rows of the table of members: address, role, readiness, lag and free disk space. */
@@ -9,7 +10,7 @@ export function memberRows({cluster, clusterIds, titleOf}) {
     const report = cluster.report(id);
     const own = name => report?.gauges[name];
     const age = cluster.age(id);
-    const condition = report?.condition ?? 'running';
+    const condition = cluster.condition(id) ?? 'running';
     const silence =
       age === undefined ? 'has not reported' : `last report ${seconds(Math.round(age / 1000))} ago`;
     const role =
@@ -25,7 +26,9 @@ export function memberRows({cluster, clusterIds, titleOf}) {
           ? 'unknown'
           : ['ready', 'running'].includes(condition)
             ? 'connected'
-            : 'not ready',
+            : TRANSIENT.includes(condition)
+              ? 'behind'
+              : 'not ready',
       cells: [
         titleOf(id) + (cluster.zone(id) ? ` (${cluster.zone(id)})` : ''),
         report ? condition : `${cluster.isDown(id) ? 'down' : 'unknown'}, ${silence}`,

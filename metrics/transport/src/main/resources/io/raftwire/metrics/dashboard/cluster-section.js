@@ -45,11 +45,12 @@ export function clusterSection() {
       );
     },
   };
-  const lags = ({meters, cluster, clusterIds, titleOf}) =>
+  const lags = ({meters, cluster, clusterIds, titleOf, colorOf}) =>
     clusterIds
-      .map((peer, color) => ({
+      .map(peer => ({
         label: titleOf(peer),
-        color,
+        color: colorOf(peer),
+        now: cluster.lag(peer),
         values: meters
           .values('raftwire.member.lag', {peer})
           .map((lag, i) => lag ?? cluster.lagAt(peer, meters.data.times[i])),
@@ -72,7 +73,7 @@ export function clusterSection() {
           ),
         ),
         card(
-          'Bytes sent, and round-trip times',
+          'Bytes delivered, and round-trip times',
           matrix(),
           only(
             view => view.split === 'class',

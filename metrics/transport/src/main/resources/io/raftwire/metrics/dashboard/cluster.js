@@ -2,41 +2,61 @@
 // cluster.json is a list of {id, age, arrival, report}; the first is this member's. Reports.java
 // describes a report.
 
-import {CLASSES} from './glossary.js';
-import {events} from './timeline.js';
+import {flowOf, lagTrend, rateOf} from './trends.js';
 
 const FRESH_MILLIS = 4000;
-const RATE_SAMPLES = 4;
+// A report arrives once a second, so an older one is from before its member's link was cut.
+const RENEWAL_MILLIS = 1500;
+const KEPT_REPORTS = 16;
+const KEPT_MILLIS = 20_000;
+// In seconds. A single long wait, or a single late probe, saturates a link for less than this.
+const SATURATED_CHECKS = 6;
+const SATURATED_PAUSE_MILLIS = 5000;
+const SILENT_MILLIS = 3500;
+const LEADERLESS_REPORTS = 5;
+const MAX_CONDITION_CHARS = 80;
 const MAX_LINKS = 128;
 const MAX_EVENTS = 240;
 const ID = /^[0-9a-f]{1,16}$/;
+// The conditions that may pass without an operator.
+export const TRANSIENT = [
+  'starting',
+  'catching up',
+  'lagging',
+  'falling behind',
+  'awaiting promotion',
+  'being removed',
+];
 export const FLOWING = ['connected', 'saturated'];
+
 /** The latest reports of all members. */
 export class Cluster {
   #recent = new Map();
   #ages = new Map();
   #events = new Map();
-  #lags = new Map();
+  #notes = new Map();
+  #links = new Map();
 
   update(list) {
     this.#ages = new Map();
+    this.#links = new Map();
     const own = clusterOf(parse(list[0]?.report));
     for (const {id, age, arrival, report} of list) {
       const parsed = parse(report);
       // Another member, or a host of another cluster with the same id, may have taken over the URL.
       if (parsed?.id !== id || (own && (clusterOf(parsed) ?? own) !== own)) continue;
       const kept = (this.#recent.get(id) ?? []).filter(
-        old => old.time < parsed.time && parsed.time - old.time <= RATE_SAMPLES * 1000,
+        old => old.time < parsed.time && parsed.time - old.time <= KEPT_MILLIS,
       );
-      this.#recent.set(id, [...kept.slice(-2 * RATE_SAMPLES), parsed]);
+      this.#recent.set(id, [...kept.slice(1 - KEPT_REPORTS), parsed]);
       this.#ages.set(id, age);
       this.#noteEvents(parsed, arrival);
     }
     this.local = list[0]?.id;
     this.reports = [...this.#ages.keys()].map(id => this.report(id)).filter(Boolean);
-    this.ids = [
-      ...new Set(this.reports.flatMap(report => [report.id, ...Object.keys(report.links)])),
-    ];
+    const peers = this.reports.flatMap(report => [report.id, ...Object.keys(report.links)]);
+    // A member's transport may have no recorder, and then its report has no links.
+    this.ids = [...new Set([...peers, ...this.#members()])];
   }
 
   /** Keeps each member's events, also beyond its restart. A peer's events are untrusted, and it cannot displace those of others. */
@@ -75,24 +95,82 @@ export class Cluster {
     return [...this.#events.values()].flatMap(known => [...known.values()]);
   }
 
-  /** Remembers the reported lags at the latest samples, since only a leader has their history. A poll may skip one sample. */
-  noteLags({times}) {
-    const now = new Map(this.ids.map(id => [id, this.lag(id)]));
-    this.#lags = new Map(
-      times.map((time, i) => [
-        time,
-        this.#lags.get(time) ?? (i < times.length - 2 ? undefined : now),
-      ]),
-    );
+  /**
+   * Remembers the lags and the flows of this member's slow links at the latest samples, since its
+   * meters lack them. A poll may skip one sample.
+   */
+  note({times}) {
+    const ways = this.ids.flatMap(id => [
+      [this.local, id],
+      [id, this.local],
+    ]);
+    const now = {
+      lags: new Map(this.ids.map(id => [id, this.lag(id)])),
+      flows: new Map(
+        ways.filter(way => this.#isSlow(...way)).map(way => [way.join(' '), this.link(...way)]),
+      ),
+    };
+    const at = (time, i) =>
+      i === times.length - 1
+        ? now
+        : (this.#notes.get(time) ?? (i === times.length - 2 ? now : undefined));
+    this.#notes = new Map(times.map((time, i) => [time, at(time, i)]));
+  }
+
+  #isSlow(from, to) {
+    const {state, channels, unfinished} = this.link(from, to);
+    return channels && (state === 'saturated' || unfinished || channels.snapshot > 0);
   }
 
   lagAt(id, time) {
-    return this.#lags.get(time)?.get(id) ?? null;
+    return this.#notes.get(time)?.lags.get(id) ?? null;
+  }
+
+  slowFlowAt(from, to, time) {
+    return this.#notes.get(time)?.flows.get(`${from} ${to}`);
   }
 
   /** Returns a member's report, unless it is too old to be shown as current. */
   report(id) {
-    return this.#ages.get(id) <= FRESH_MILLIS ? this.#recent.get(id).at(-1) : undefined;
+    const isCut = this.#recent.get(this.local)?.at(-1).links[id]?.state === 'cut';
+    const isFresh = this.#ages.get(id) <= (isCut ? RENEWAL_MILLIS : FRESH_MILLIS);
+    return isFresh ? this.#recent.get(id).at(-1) : undefined;
+  }
+
+  /** Returns the condition that a member reports, unless that hides a lag. A transport has none. */
+  condition(id) {
+    const reported = this.report(id)?.condition;
+    if (reported !== 'ready') {
+      return reported === undefined
+        ? undefined
+        : String(reported)
+            .replace(/[^ -~]/g, '?')
+            .slice(0, MAX_CONDITION_CHARS);
+    }
+    const leaders = this.report(id).lags ? this.reports : [this.#leader()].filter(Boolean);
+    return (
+      leaders.map(leader => lagTrend(this.#recent.get(leader.id), id)).find(Boolean) ?? reported
+    );
+  }
+
+  #members() {
+    const names = Object.keys(this.report(this.local)?.gauges ?? {});
+    return names.filter(name => name.startsWith('member.voter/')).map(name => name.split('/')[1]);
+  }
+
+  /** Returns the voters that this member knows of. Hosts and transports have none. */
+  voters() {
+    return this.#members().filter(id => this.report(this.local).gauges[`member.voter/${id}`] === 1);
+  }
+
+  /** Returns the id of the leader. One without a report counts if a member is ready to follow it. */
+  leader() {
+    const isFollowed = id =>
+      this.reports.some(
+        ({condition, gauges}) => condition !== 'no leader' && gauges[`member.leader/${id}`] === 1,
+      );
+    const isHidden = id => this.report(id)?.condition === undefined && !this.isDown(id);
+    return this.#leader()?.id ?? this.ids.find(id => isHidden(id) && isFollowed(id));
   }
 
   age(id) {
@@ -151,35 +229,68 @@ export class Cluster {
     );
   }
 
-  /** Returns {state, rate, rtt, saved, classes} of what one member sends to another, as reported by either. */
+  /** Returns whether this member has peers, but neither a link to one nor a report of one. */
+  isIsolated() {
+    const links = Object.values(this.report(this.local).links);
+    return (
+      this.reports.length === 1 && links.length > 0 && links.every(({state}) => state === 'cut')
+    );
+  }
+
+  /** Returns {state, rtt, saved} of what one member sends to another, and the fields of `flowOf`. */
   link(from, to) {
+    const key = `${from} ${to}`;
+    if (!this.#links.has(key)) this.#links.set(key, this.#describe(from, to));
+    return this.#links.get(key);
+  }
+
+  #describe(from, to) {
     const [own, other] = [this.report(from)?.links[to], this.report(to)?.links[from]];
-    if (this.isDown(from) || this.isDown(to)) return {state: 'down'};
-    if (own?.dropsSent || other?.dropsReceived)
-      return {state: own?.dropsReceived || other?.dropsSent ? 'cut' : 'one-way'};
-    if (own ? own.blocked && FLOWING.includes(own.state) : other?.blocked && other.state !== 'cut')
-      return {state: 'blocked'};
-    if (own) {
-      const state =
-        own.state === 'cut' && other && other.state !== 'cut' && other.state !== 'one-way'
-          ? 'one-way'
-          : own.state;
-      return {
-        state,
-        rate: this.#rate(from, to, 'sent'),
-        rtt: own.rtt,
-        saved: own.saved,
-        classes: this.#classes(from, to, 'send'),
-      };
-    }
-    return other
-      ? {
-          state: other.state === 'cut' ? 'cut' : 'connected',
-          rate: this.#rate(to, from, 'received'),
-          rtt: other.rtt,
-          classes: this.#classes(to, from, 'receive'),
-        }
-      : {state: 'unknown'};
+    const state = this.isDown(from) || this.isDown(to) ? 'down' : linkState(own, other);
+    if (!FLOWING.includes(state)) return {state};
+    // The sender's counters include what waits in its buffers, so they are only the fallback.
+    const hints = {sender: own, role: this.role(from)};
+    const flow = other
+      ? flowOf(this.#recent.get(to), from, 'receive', hints)
+      : flowOf(this.#recent.get(from), to, 'send', hints);
+    return {state, rtt: (own ?? other).rtt, saved: own?.saved, ...flow};
+  }
+
+  /** Returns whether a link has been saturated for a while. Its sender's event knows for how long. */
+  staysSaturated(from, to) {
+    const report = this.report(from);
+    return listOf(report?.events, MAX_EVENTS).some(
+      ({name, peer, count, until}) =>
+        name === 'saturated' &&
+        peer === to &&
+        isCount(count) &&
+        isCount(until) &&
+        count >= SATURATED_CHECKS &&
+        report.time - until <= SATURATED_PAUSE_MILLIS,
+    );
+  }
+
+  /** Returns whether a member has recently dropped messages on a link, for a harmful reason. */
+  drops(id, peer) {
+    return Boolean(this.report(id)) && rateOf(this.#recent.get(id), peer, 'dropped') > 0;
+  }
+
+  /** Returns whether the leader's heartbeats to a member get no response. */
+  isSilent(id) {
+    const reports = this.#recent.get(this.#leader()?.id) ?? [];
+    const rate = name => rateOf(reports, id, name, SILENT_MILLIS);
+    return (
+      rate('send.heartbeat') > 0 && rate('receive.heartbeat') === 0 && rate('receive.append') === 0
+    );
+  }
+
+  /** Returns whether a host has had groups without a leader for longer than an election takes. */
+  hasLeaderlessGroups(id) {
+    const reports = this.report(id) ? this.#recent.get(id).slice(-LEADERLESS_REPORTS) : [];
+    return (
+      reports.filter(({gauges}) => gauges['host.leaderless.groups'] > 0).length ===
+      LEADERLESS_REPORTS
+    );
   }
 
   /** Returns the state of a direction in which no messages flow between this member and a peer, if there is one. */
@@ -211,22 +322,18 @@ export class Cluster {
     }
     return [...found.values()];
   }
+}
 
-  #classes(id, peer, direction) {
-    return [...CLASSES.keys()]
-      .map(name => ({name, total: this.report(id).links[peer][`${direction}.${name}`]}))
-      .filter(({total}) => total > 0)
-      .map(one => ({...one, rate: this.#rate(id, peer, `${direction}.${one.name}`)}));
+/** Returns the state of one direction of a link, from the descriptions of its sender and its receiver. */
+function linkState(own, other) {
+  if (own?.dropsSent || other?.dropsReceived) {
+    return own?.dropsReceived || other?.dropsSent ? 'cut' : 'one-way';
   }
-
-  #rate(id, peer, name) {
-    const known = this.#recent.get(id).filter(report => report.links[peer]);
-    const [first, last] = [known[0], known.at(-1)];
-    const increase = last.links[peer][name] - (first.links[peer][name] ?? 0);
-    return last.time > first.time && increase >= 0
-      ? (1000 * increase) / (last.time - first.time)
-      : null;
+  if (own ? own.blocked && FLOWING.includes(own.state) : other?.blocked && other.state !== 'cut') {
+    return 'blocked';
   }
+  if (own) return own.state === 'cut' && FLOWING.includes(other?.state) ? 'one-way' : own.state;
+  return other ? (other.state === 'cut' ? 'cut' : 'connected') : 'unknown';
 }
 
 /** Only a host names its cluster, and it names 0 while it waits for one. */
@@ -251,11 +358,15 @@ function parse(text) {
     ];
     return Number.isFinite(report.time) &&
       links.length <= MAX_LINKS &&
+      links.every(({state}) => [...FLOWING, 'one-way', 'cut'].includes(state)) &&
       Object.keys(report.links).every(id => ID.test(id)) &&
-      [report.gauges, report.zones ?? {}, texts, ...links].every(plain)
+      [report.gauges, report.zones ?? {}, report.lags ?? {}, texts, ...links].every(plain)
       ? report
       : null;
   } catch {
     return null;
   }
 }
+
+/** Orders hexadecimal ids by their values. */
+export const compareIds = (a = '', b = '') => a.length - b.length || a.localeCompare(b, 'en');

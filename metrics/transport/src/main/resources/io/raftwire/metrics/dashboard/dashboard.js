@@ -13,6 +13,7 @@ import {choice, section} from './parts.js';
 import {queues} from './queues-section.js';
 import {node} from './raft-section.js';
 import {traffic} from './traffic-section.js';
+import {verdict} from './verdict.js';
 import {roleOf, viewOf} from './view.js';
 
 const STALE_MILLIS = 5000;
@@ -31,11 +32,8 @@ export function start(extension = {}) {
   const title = extension.title ?? 'Raftwire';
   const name = make('span');
   const role = make('span', {id: 'role', class: 'chip', hidden: ''});
-  const live = make(
-    'span',
-    {id: 'live', class: 'chip', role: 'status', 'data-state': 'connecting'},
-    'connecting',
-  );
+  const live = make('span', {id: 'live', class: 'chip', 'data-state': 'connecting'}, 'connecting');
+  const headline = make('p', {id: 'verdict', role: 'status'});
   const source = make('select', {'aria-label': 'Source', hidden: ''});
   const notice = make('p', {id: 'notice', class: 'notice', hidden: ''});
   source.addEventListener('change', () => select('source')(source.value));
@@ -43,6 +41,7 @@ export function start(extension = {}) {
     make(
       'header',
       {},
+      headline,
       make('img', {src: url('icon.svg'), alt: '', width: 28, height: 28}),
       make('h1', {}, title + ' ', name),
       role,
@@ -91,11 +90,14 @@ export function start(extension = {}) {
   const cluster = new Cluster();
   let parts = [];
   let data = null;
+  let view = null;
+  let reachable = true;
   let freshAt = performance.now();
 
   function draw() {
     if (!data?.times.length) return;
-    const view = viewOf(data, cluster, settings, extension);
+    view = viewOf(data, cluster, settings, extension);
+    showStatus();
     const {meters, local} = view;
     const kind = view.isHost ? 'host' : view.isNode ? 'node' : 'transport';
     if (root.dataset.kind !== kind) {
@@ -124,12 +126,17 @@ export function start(extension = {}) {
     source.value = meters.source;
   }
 
-  function report(reachable) {
-    const state = !reachable
-      ? 'lost'
-      : performance.now() - freshAt > STALE_MILLIS
-        ? 'stale'
-        : 'live';
+  function showStatus() {
+    const isStale = performance.now() - freshAt > STALE_MILLIS;
+    const state = !reachable ? 'lost' : !data ? 'connecting' : isStale ? 'stale' : 'live';
+    // If the verdict fails, the previous one must not stay.
+    let line = verdict(null, 'stale');
+    try {
+      line = verdict(view, state);
+    } finally {
+      set(headline, line.text);
+      headline.dataset.tone = line.tone;
+    }
     const last = data?.times.length
       ? ` The data is from ${clock(data.origin + data.times.at(-1))}.`
       : '';
@@ -137,16 +144,18 @@ export function start(extension = {}) {
       state === 'lost'
         ? `The process does not respond; this page keeps trying.${last}`
         : state === 'stale'
-          ? `The process has stopped sampling its meters.${last}`
-          : !data.series.size
-            ? 'The registry has no Raftwire meters yet. Give the transport, driver, node or host a recorder for this registry.'
-            : data.omitted
-              ? `${count(data.omitted)} series exceed the dashboard's limit, so the totals are too low.`
-              : data.stepwise
-                ? 'This registry reports counters once per step, so rates are late and totals are estimates. For live values, combine it with a SimpleMeterRegistry in a CompositeMeterRegistry.'
-                : '';
+          ? `No new sample has arrived.${last}`
+          : !data
+            ? ''
+            : !data.series.size
+              ? 'The registry has no Raftwire meters yet. Give the transport, driver, node or host a recorder for this registry.'
+              : data.omitted
+                ? `${count(data.omitted)} series exceed the dashboard's limit, so the totals are too low.`
+                : data.stepwise
+                  ? 'This registry reports counters once per step, so rates are late and totals are estimates. For live values, combine it with a SimpleMeterRegistry in a CompositeMeterRegistry.'
+                  : '';
     live.dataset.state = state;
-    set(live, {lost: 'no connection', stale: 'stale', live: 'live'}[state]);
+    set(live, state === 'lost' ? 'no connection' : state);
     root.classList.toggle('stale', state !== 'live');
     notice.hidden = !text;
     set(notice, text);
@@ -166,24 +175,25 @@ export function start(extension = {}) {
     data =
       (data && merge(data, await load('recent.json'))) || merge(null, await load('history.json'));
     cluster.update(reports);
-    cluster.noteLags(data);
+    cluster.note(data);
     if (data.times.at(-1) !== before) freshAt = performance.now();
   }
 
   async function poll() {
-    const reachable =
-      data && document.hidden
-        ? null
-        : await update().then(
-            () => true,
-            () => false,
-          );
+    const isPaused = data && document.hidden;
+    if (!isPaused)
+      reachable = await update().then(
+        () => true,
+        () => false,
+      );
     setTimeout(poll, 1000);
-    if (reachable !== null) report(reachable);
-    if (reachable) draw();
+    if (reachable && !isPaused) draw();
   }
 
   matchMedia('(prefers-color-scheme: dark)').addEventListener('change', draw);
+  // A request that hangs, or a tab that was hidden, must not leave a healthy verdict on old data.
+  setInterval(showStatus, 1000);
+  showStatus();
   poll();
   return draw;
 }

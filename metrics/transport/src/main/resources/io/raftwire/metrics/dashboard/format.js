@@ -28,3 +28,5 @@ export const clock = millis => new Date(millis).toLocaleTimeString('en-GB');
 
 export const plural = (number, one, many = one + 's') =>
   `${count(number)} ${number === 1 ? one : many}`;
+
+export const capitalize = text => text[0].toUpperCase() + text.slice(1);

@@ -9,13 +9,18 @@ import {pending, raftCharts} from './raft-section.js';
 /** Shows a row's share of the largest value as a bar. */
 const bar = (row, {share}) => row.cells[1].style.setProperty('--share', share || 0);
 
+/** Prefers this host's report, which the section about the cluster shows, to the earlier sample. */
+function gauge({meters, cluster}, name, tags = {}) {
+  const key = [name.replace('raftwire.', ''), ...Object.values(tags)].join('/');
+  return cluster.report(cluster.local)?.gauges[key] ?? meters.now(name, tags);
+}
+
 export function host(extension) {
   const number = (id, title, name, detail, tone) =>
-    tile(id, title, ({meters}) => ({
-      value: count(meters.now(name)),
-      detail,
-      tone: meters.now(name) > 0 && tone,
-    }));
+    tile(id, title, view => {
+      const value = gauge(view, name);
+      return {value: count(value), detail, tone: value > 0 && tone};
+    });
   const busiest = (title, direction) =>
     card(
       title,
@@ -23,13 +28,13 @@ export function host(extension) {
         'busiest-' + direction,
         ['Group', 'Rate'],
         'All groups are idle.',
-        ({meters}) => {
-          const ranked = meters
+        view => {
+          const ranked = view.meters
             .groups(['raftwire.host.busiest.group'], ['direction', 'rank'], {direction})
             .map(tags => [
               tags.rank,
-              meters.now('raftwire.host.busiest.group', tags),
-              meters.now('raftwire.host.busiest.bytes.per.second', tags),
+              gauge(view, 'raftwire.host.busiest.group', tags),
+              gauge(view, 'raftwire.host.busiest.bytes.per.second', tags),
             ])
             .filter(([, , rate]) => rate > 0);
           return ranked.map(([key, id, rate]) => ({

@@ -21,17 +21,43 @@ const EXPLANATIONS = {
 };
 
 /** Returns what a link carries: its main class now, or in the view by class, the largest totals. */
-function contents(classes, split) {
-  return split === 'class'
-    ? classes
-        .sort((a, b) => b.total - a.total)
-        .slice(0, MAX_CLASSES)
-        .map(({name, total}) => ({name, text: `${name} ${bytes(total).replace(' ', '\u00a0')}`}))
-    : classes
-        .filter(({rate}) => rate > 0)
-        .sort((a, b) => b.rate - a.rate)
-        .slice(0, 1)
-        .map(({name}) => ({name, text: `mostly ${name}`}));
+function contents({totals = {}, classes = {}}, snapshot, split) {
+  const largest = amounts =>
+    Object.entries(amounts)
+      .filter(([name, amount]) => name !== 'overhead' && amount > 0)
+      .sort((a, b) => b[1] - a[1]);
+  if (split !== 'class')
+    return largest(classes)
+      .slice(0, 1)
+      .map(([name]) => ({name, text: `mostly ${name}`}));
+  // The total would add earlier transfers to the progress that the timeline shows.
+  return largest({...totals, ...(snapshot && {snapshot: snapshot.progress})})
+    .slice(0, MAX_CLASSES)
+    .map(([name, total]) => ({name, text: `${name} ${bytes(total).replace(' ', '\u00a0')}`}));
+}
+
+function showLink(cell, {cluster, titleOf, split}, from, to) {
+  const link = cluster.link(from, to);
+  const {state} = link;
+  const flows = FLOWING.includes(state);
+  const snapshot = flows && cluster.snapshots().find(one => one.from === from && one.to === to);
+  const details = [
+    state === 'saturated' && state,
+    seconds(link.rtt),
+    link.saved > 0 && `${bytes(link.saved)} saved`,
+  ];
+  cell.dataset.state = state;
+  cell.dataset.to = `to ${titleOf(to)}`;
+  cell.title = EXPLANATIONS[state];
+  set(cell.firstChild, flows ? bytesPerSecond(link.rate) : state);
+  set(cell.children[1], flows ? details.filter(Boolean).join(', ') : '');
+  rows(
+    cell.lastChild,
+    contents(link, snapshot, split),
+    ({name}) => name,
+    ({name}) => make('span', {title: CLASSES.get(name)}),
+    (line, {text}) => set(line, text),
+  );
 }
 
 /** The matrix of who sends what to whom. If its columns do not fit, each sender's cells wrap and name their receivers. */
@@ -40,7 +66,8 @@ export function matrix() {
   const element = make('div', {}, make('table', {id: 'matrix'}, make('thead', {}, head), body));
   return {
     element,
-    show({cluster, clusterIds, titleOf, split}) {
+    show(view) {
+      const {clusterIds, titleOf, split} = view;
       rows(
         head,
         ['', ...clusterIds],
@@ -63,34 +90,8 @@ export function matrix() {
                 ? make('td', {}, make('b'), make('span'), make('div'))
                 : make('th', {scope: 'row'}),
             (cell, to) => {
-              if (!to) return set(cell, `from ${titleOf(from)}`);
-              if (to === from) return;
-              const link = cluster.link(from, to);
-              const {state} = link;
-              const flows = FLOWING.includes(state);
-              cell.dataset.state = state;
-              cell.dataset.to = `to ${titleOf(to)}`;
-              cell.title = EXPLANATIONS[state] ?? '';
-              set(cell.firstChild, flows ? bytesPerSecond(link.rate) : state);
-              set(
-                cell.children[1],
-                !flows
-                  ? ''
-                  : [
-                      state === 'saturated' && state,
-                      seconds(link.rtt),
-                      link.saved > 0 && `${bytes(link.saved)} saved`,
-                    ]
-                      .filter(Boolean)
-                      .join(', '),
-              );
-              rows(
-                cell.lastChild,
-                contents(flows ? link.classes : [], split),
-                ({name}) => name,
-                ({name}) => make('span', {title: CLASSES.get(name)}),
-                (line, {text}) => set(line, text),
-              );
+              if (!to) set(cell, `from ${titleOf(from)}`);
+              else if (to !== from) showLink(cell, view, from, to);
             },
           ),
       );

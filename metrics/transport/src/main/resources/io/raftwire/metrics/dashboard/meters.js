@@ -12,7 +12,17 @@
 
 const SAMPLES = 301;
 const CHANGES = 200;
-const OWN_TAGS = ['peer', 'channel', 'direction', 'class', 'reason', 'rank', 'event', 'stage'];
+const OWN_TAGS = [
+  'local',
+  'peer',
+  'channel',
+  'direction',
+  'class',
+  'reason',
+  'rank',
+  'event',
+  'stage',
+];
 
 /** Adds a response to the earlier data. Returns null if the two do not overlap, so that the history is needed. */
 export function merge(old, next) {
@@ -41,14 +51,18 @@ export function merge(old, next) {
   };
 }
 
-const add = (one, other) => (one === null ? other : one + (other ?? 0));
+/** Adds two values, of which null is unknown. */
+export const add = (one, other) => (one === null ? other : one + (other ?? 0));
 
 /** Queries over the data. A filter maps tags to the values that they must have, or to predicates; `source` counts as a tag. */
 export class Meters {
   #byName = new Map();
   #sampled;
 
-  /** Several transports or nodes in one registry are sources; they differ in tags that the application has added. */
+  /**
+   * Several transports or nodes in one registry are sources; they differ in tags that the
+   * application has added. Without a `source`, the queries cover all of them.
+   */
   constructor(data, source) {
     const all = [...data.series.values()];
     const traffic = all.filter(
@@ -76,11 +90,8 @@ export class Meters {
     this.sources = [...new Set(traffic.map(one => label(one).tags.source))].filter(Boolean).sort();
     // The members and the leader of several nodes cannot be added up.
     this.summable = traffic.filter(one => one.name === 'raftwire.node.ready').length <= 1;
-    this.source = this.sources.includes(source)
-      ? source
-      : this.summable
-        ? ''
-        : (this.sources[0] ?? '');
+    const fallback = this.summable || source === undefined ? '' : (this.sources[0] ?? '');
+    this.source = this.sources.includes(source) ? source : fallback;
     const selected = one => !this.source || !one.tags.source || one.tags.source === this.source;
     for (const one of all.map(label).filter(selected)) {
       if (!this.#byName.has(one.name)) this.#byName.set(one.name, []);

@@ -4,6 +4,7 @@
 export const SENT = 'raftwire.sent.wire.bytes';
 export const RECEIVED = 'raftwire.received.wire.bytes';
 export const SAVED = 'raftwire.compression.saved.bytes';
+export const QUEUED = 'raftwire.queue.bytes';
 export const DROPPED = 'raftwire.dropped.messages';
 export const COMMITTED = 'etcd.server.proposals.committed';
 // As in the alert RaftwireMessagesDropped.

@@ -4,27 +4,34 @@
 import {make} from './dom.js';
 import {bytes, count, perSecond, seconds} from './format.js';
 import {CLASSES} from './glossary.js';
-import {DROPPED} from './names.js';
+import {DROPPED, HARMFUL, QUEUED} from './names.js';
 import {chart, grid, group, section, table} from './parts.js';
-import {recorded, split} from './traffic.js';
+import {rateLine, recorded, split} from './traffic.js';
 
 export function queues() {
-  const means = name => view =>
-    split(view, filter => view.meters.means(name, filter)).filter(recorded);
+  const means = name => view => split(view, filter => ({values: view.meters.means(name, filter)}));
   return section(
     'Queues and messages',
     undefined,
     grid(
       'thirds',
       chart('Queued bytes', bytes, view =>
-        split(view, filter => view.meters.values('raftwire.queue.bytes', filter)),
+        split(view, filter => ({values: view.meters.values(QUEUED, filter)})),
       ),
       chart('Time in the queue', seconds, means('raftwire.queue.time'), {sparse: true}),
       chart('Messages', perSecond, ({meters}) =>
         [
-          {label: 'sent', values: meters.rates('raftwire.sent.messages')},
-          {label: 'received', color: 2, values: meters.rates('raftwire.received.messages')},
-          {label: 'dropped', color: 4, values: meters.rates(DROPPED)},
+          {label: 'sent', ...rateLine(meters, 'raftwire.sent.messages')},
+          {label: 'received', color: 1, ...rateLine(meters, 'raftwire.received.messages')},
+          ...(meters.now(DROPPED) > 0
+            ? [
+                {
+                  label: 'dropped',
+                  color: meters.now(DROPPED, HARMFUL) > 0 ? 'warn' : 9,
+                  ...rateLine(meters, DROPPED),
+                },
+              ]
+            : []),
         ].filter(recorded),
       ),
       chart(
@@ -32,9 +39,10 @@ export function queues() {
         seconds,
         view =>
           view.links
-            .map(({label, color, filter}) => ({
+            .map(({label, color, filter, rtt}) => ({
               label,
               color,
+              now: rtt,
               values: view.meters.values('raftwire.peer.rtt', filter),
             }))
             .filter(recorded),
@@ -48,6 +56,7 @@ export function queues() {
           ({meters, nameOf, byPeer}) =>
             meters
               .groups([DROPPED], ['reason', 'peer', 'class'])
+              .filter(tags => meters.now(DROPPED, tags) > 0)
               .sort(byPeer)
               .map(tags => ({
                 key: JSON.stringify(tags),

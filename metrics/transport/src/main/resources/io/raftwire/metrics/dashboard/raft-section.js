@@ -53,7 +53,7 @@ function membersGraph() {
         .filter(peer => peer !== local)
         .map(peer => {
           const state = view.stateOf({peer});
-          const lag = meters.now('raftwire.member.lag', {peer});
+          const lag = view.cluster.lag(peer) ?? meters.now('raftwire.member.lag', {peer});
           const notes = [
             state !== 'connected' && state,
             lag > 0 ? `lag ${count(lag)}` : lag === 0 && state === 'connected' && 'up to date',
@@ -101,8 +101,12 @@ export function raftCharts() {
           label: 'committed entries',
           values: isHost ? meters.rates(COMMITTED) : meters.advance(COMMITTED),
         },
-        {label: 'local', color: 2, values: meters.rates('raftwire.node.proposal.duration.count')},
-        {label: 'failed', color: 4, values: meters.rates('etcd.server.proposals.failed')},
+        ...[
+          ['local', 1, 'raftwire.node.proposal.duration.count'],
+          ['failed', 'bad', 'etcd.server.proposals.failed'],
+        ]
+          .filter(([, , name]) => meters.now(name) > 0)
+          .map(([label, color, name]) => ({label, color, values: meters.rates(name)})),
       ].filter(recorded),
     ),
     only(

@@ -3,20 +3,21 @@
 
 import {bytes, bytesPerSecond, count, perSecond, plural} from './format.js';
 import {CHANNELS, CLASSES} from './glossary.js';
-import {DROPPED, HARMFUL, POLLING, RECEIVED, SAVED, SENT, SERVICE} from './names.js';
+import {DROPPED, HARMFUL, QUEUED, RECEIVED, SAVED, SENT, SERVICE} from './names.js';
 import {card, chart, grid, note, only, section, table, tile} from './parts.js';
-import {compresses, trafficLines} from './traffic.js';
+import {compresses, trafficLines, wireRates} from './traffic.js';
 
 export function traffic() {
-  const total =
-    name =>
-    ({meters}) => ({
-      value: bytesPerSecond(meters.rate(name, SERVICE)),
-      detail:
-        `${bytes(meters.now(name, SERVICE))} in total` +
-        (name === SENT && meters.now(SAVED) > 0 ? `, ${bytes(meters.now(SAVED))} saved` : ''),
+  const total = name => view => {
+    const {meters} = view;
+    const saved =
+      name === SENT && meters.now(SAVED) > 0 ? `, ${bytes(meters.now(SAVED))} saved` : '';
+    return {
+      value: bytesPerSecond(wireRates(view, name).now),
+      detail: `${bytes(meters.now(name, SERVICE))} in total${saved}`,
       exact: `${count(meters.now(name, SERVICE))} bytes in total`,
-    });
+    };
+  };
   const parts = view => {
     const both = [SENT, RECEIVED].map(wire => trafficLines(view, wire));
     return [...(view.split === 'class' ? CLASSES : CHANNELS)].flatMap(([name, explanation]) => {
@@ -25,23 +26,15 @@ export function traffic() {
         ? [
             {
               key: name,
-              cells: [
-                name,
-                ...lines.map(line => bytesPerSecond(line ? view.meters.current(line.values) : 0)),
-                explanation,
-              ],
+              cells: [name, ...lines.map(line => bytesPerSecond(line ? line.now : 0)), explanation],
             },
           ]
         : [];
     });
   };
   return section(
-    'Traffic',
+    "This member's traffic",
     undefined,
-    note(
-      'polling',
-      `The figures, charts and matrix leave out the dashboard's own polling. The table of links includes it, as the channel “${POLLING}”.`,
-    ),
     grid(
       'tiles',
       tile('sent', 'Sent', total(SENT)),
@@ -56,14 +49,14 @@ export function traffic() {
           .slice(-3)
           .some(mean => mean > 0.1);
         const pressure =
-          meters.now('raftwire.queue.bytes') > 0 &&
+          meters.now(QUEUED) > 0 &&
           (waiting ||
             meters
               .values('raftwire.queue.messages')
               .slice(-3)
               .every(queued => queued > 8));
         return {
-          value: bytes(meters.now('raftwire.queue.bytes')),
+          value: bytes(meters.now(QUEUED)),
           detail: pressure
             ? 'back-pressure'
             : plural(meters.now('raftwire.queue.messages'), 'message'),
@@ -71,7 +64,7 @@ export function traffic() {
         };
       }),
       tile('dropped', 'Dropped', ({meters}) => {
-        // A transport registers this counter at its first drop.
+        // The samples leave out a counter with a class until its first increment.
         const none = meters.now(DROPPED) === null && meters.now(SENT) !== null;
         const [rate, all] = none ? [0, 0] : [meters.rate(DROPPED), meters.now(DROPPED)];
         return {
@@ -80,7 +73,7 @@ export function traffic() {
           tone: meters.rate(DROPPED, HARMFUL) > 0 && 'warn',
         };
       }),
-      tile('peers', 'Peers connected', ({links}) => {
+      tile('peers', "This member's links", ({links}) => {
         const peers = links.filter(link => link.state !== 'not a peer');
         const down = peers.filter(link => link.state !== 'connected');
         return {
@@ -95,7 +88,7 @@ export function traffic() {
                     .map(state => `${down.filter(link => link.state === state).length} ${state}`)
                     .join(', ')
                 : peers.length
-                  ? 'all links are up'
+                  ? 'connected'
                   : '',
           tone: down.length && 'bad',
         };

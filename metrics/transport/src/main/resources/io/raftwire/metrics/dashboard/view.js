@@ -1,12 +1,17 @@
 // Copyright 2026 The Raftwire Authors. SPDX-License-Identifier: Apache-2.0
 // Derives what the sections share from the samples and the reports.
 
+import {compareIds} from './cluster.js';
 import {Meters} from './meters.js';
 import {RECEIVED, SENT} from './names.js';
 
 const {compare} = new Intl.Collator('en', {numeric: true});
+
 const SILENT_SECONDS = 3;
 const NON_PEERS = {unknown: 'others', clients: 'clients'};
+
+// The number of the grey in dashboard.css, and of the color before it.
+const NON_PEER_COLORS = {unknown: 9, clients: 8};
 
 export function viewOf(data, cluster, settings, extension) {
   const meters = new Meters(data, settings.source);
@@ -15,13 +20,9 @@ export function viewOf(data, cluster, settings, extension) {
   const nameOf = id =>
     extension.nameOf?.(id) ?? (id?.length > 8 && isDistinct(id) ? id.slice(0, 6) : (id ?? 'all'));
   // A member without a name sorts by its hexadecimal id, after those with one.
-  function byName(a = '', b = '') {
+  function byName(a, b) {
     const [one, other] = [a, b].map(id => extension.nameOf?.(id));
-    return (
-      (one && other ? compare(one, other) : !one - !other) ||
-      a.length - b.length ||
-      a.localeCompare(b, 'en')
-    );
+    return (one && other ? compare(one, other) : !one - !other) || compareIds(a, b);
   }
   const byPeer = (a, b) => (a.peer in NON_PEERS) - (b.peer in NON_PEERS) || byName(a.peer, b.peer);
   const members = meters
@@ -55,13 +56,37 @@ export function viewOf(data, cluster, settings, extension) {
         : 'not a peer';
   }
 
+  // A member's color depends only on the ids, so it is the same on the page of each member.
+  const everyone = [
+    ...new Set([
+      ...cluster.ids,
+      ...members,
+      ...meters.groups([SENT], ['peer']).map(({peer}) => peer),
+    ]),
+  ]
+    .filter(id => !NON_PEERS[id])
+    .sort(compareIds);
+  const colorOf = id => NON_PEER_COLORS[id] ?? everyone.indexOf(id);
+
+  /** Returns the member at this end of a link, unless the link's meters are those of several. */
+  function localOf(filter) {
+    const [local, other] = new Set(meters.find(SENT, filter).map(({tags}) => tags.local));
+    return other ? undefined : (local ?? (meters.sources.length ? undefined : cluster.local));
+  }
+
   const links = meters
     .groups([SENT, RECEIVED], ['source', 'peer'])
-    .filter(filter => !NON_PEERS[filter.peer] || meters.now(RECEIVED, filter) > 0)
+    .filter(
+      filter =>
+        !NON_PEERS[filter.peer] || meters.now(SENT, filter) + meters.now(RECEIVED, filter) > 0,
+    )
     .sort((a, b) => compare(a.source, b.source) || byPeer(a, b))
-    .map((filter, color) => ({
+    .map((filter, i) => ({
       filter,
-      color,
+      // The links of several sources may have the same peer.
+      color: filter.source && !meters.source ? i : colorOf(filter.peer),
+      rtt:
+        cluster.link(localOf(filter), filter.peer).rtt ?? meters.now('raftwire.peer.rtt', filter),
       label:
         filter.source && !meters.source
           ? `${filter.source} ↔ ${nameOf(filter.peer)}`
@@ -70,6 +95,9 @@ export function viewOf(data, cluster, settings, extension) {
     }));
   return {
     meters,
+    all: meters.source ? new Meters(data) : meters,
+    colorOf,
+    localOf,
     cluster,
     nameOf,
     titleOf,

@@ -19,7 +19,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntFunction;
+import com.microsoft.playwright.assertions.LocatorAssertions.IsInViewportOptions;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
@@ -44,6 +48,7 @@ class JournalPageInteropTest {
   private final List<String> errors = new CopyOnWriteArrayList<>();
   private final Map<Integer, TcpProxy> proxies = new HashMap<>();
   private final Disposable.Swap load = Disposables.swap();
+  private final Disposable.Composite limits = Disposables.composite();
   private Chromium chromium;
   private Members members;
 
@@ -63,11 +68,80 @@ class JournalPageInteropTest {
   @AfterEach
   void stop() throws IOException {
     load.dispose();
+    limits.dispose();
     members.close();
     proxies.values().forEach(TcpProxy::close);
     if (chromium != null) {
       chromium.close();
     }
+  }
+
+  @Test
+  void theFirstLineNamesACutBetweenTheOtherTwoMembers() {
+    int leader = awaitHealthy(open(1, 1280, ColorScheme.LIGHT));
+    int follower = leader % 3 + 1;
+    int third = follower % 3 + 1;
+    Page page = open(third, 1280, ColorScheme.LIGHT);
+    awaitHealthy(page);
+    assertOnFirstScreen(page, "healthy");
+
+    proxies.get(leader).hold((head, direction) -> isFrom(follower, head));
+    proxies.get(follower).hold((head, direction) -> isFrom(leader, head));
+
+    // On a busy machine, the leader may have changed.
+    awaitVerdict(
+        page,
+        now ->
+            now == third
+                ? "The link between %d and %d is cut"
+                    .formatted(Math.min(leader, follower), Math.max(leader, follower))
+                : "Member %d has no leader: its link to %d is cut"
+                    .formatted(leader + follower - now, now));
+    assertThat(page.locator("#peers")).hasText("This member's links2 of 2connected");
+    assertThat(page.locator("#timeline li", text("was cut"))).hasCount(1);
+    assertOnFirstScreen(page, "cut");
+    for (int id : List.of(leader, follower)) {
+      Locator verdict = open(id, 360, ColorScheme.LIGHT).locator("#verdict");
+      assertThat(verdict).containsText(" is cut");
+      assertThat(verdict).hasAttribute("data-tone", "bad");
+    }
+
+    proxies.values().forEach(TcpProxy::flow);
+    awaitHealthy(page);
+    assertThat(errors).isEmpty();
+  }
+
+  @Test
+  void theFirstLineNamesAThinLinkWhoseRateIsWhatItsReceiverGets() {
+    int leader = awaitHealthy(open(1, 1280, ColorScheme.LIGHT));
+    int follower = leader % 3 + 1;
+    Page page = open(leader, 1280, ColorScheme.LIGHT);
+    // Whichever member leads, the follower gets at most 98 KiB/s of entries.
+    List.of(leader, follower % 3 + 1).forEach(sender -> limitEntries(sender, follower));
+    load.update(
+        Flux.interval(Duration.ofMillis(500))
+            .onBackpressureDrop()
+            .take(100)
+            .publishOn(Schedulers.boundedElastic(), 1)
+            .subscribe(n -> members.call(leader, "POST", "/lines", "x".repeat(400_000))));
+
+    int sender =
+        awaitVerdict(
+            page,
+            now ->
+                "Member %d is (falling behind|lagging): its link from %d is saturated"
+                    .formatted(follower, now));
+    assertThat(page.locator("#members tbody tr").nth(follower - 1)).not().containsText("ready");
+    Locator cell = cell(page, sender, follower);
+    for (int second = 0; second < 6; second++) {
+      String shown = cell.textContent();
+      assertThat(shown).endsWith("mostly append").contains(" KiB/s");
+      // A report may come just before or after one of the proxy's pieces.
+      assertThat(Double.parseDouble(shown.substring(0, shown.indexOf(' ')))).isLessThan(150);
+      page.waitForCondition(() -> !cell.textContent().equals(shown));
+    }
+    assertOnFirstScreen(page, "thin-link");
+    assertThat(errors).isEmpty();
   }
 
   @Test
@@ -89,8 +163,12 @@ class JournalPageInteropTest {
         .containsText("proposal: ");
 
     members.kill(leader);
-    String cut = "Member %d: the link to %d was cut".formatted(third, leader);
-    assertThat(page.locator("#timeline")).containsText(cut);
+    String down = "Member %d is down; 2 of 3 members are ready, and %d leads";
+    awaitVerdict(page, now -> down.formatted(leader, now));
+    String lost = "Member %d became unreachable".formatted(leader);
+    assertThat(page.locator("#timeline li", text(lost))).hasCount(1);
+    assertThat(page.locator("#timeline")).not().containsText("was cut");
+    assertOnFirstScreen(page, "killed-leader");
     Locator others = page.locator("#members tbody tr:not([data-state=down]) td:nth-child(4)");
     assertThat(others.filter(new Locator.FilterOptions().setHasText("leader"))).hasCount(1);
     String election = "Election: the leader is [%d%d] in term".formatted(follower, third);
@@ -115,10 +193,13 @@ class JournalPageInteropTest {
     assertThat(page.locator("#members tbody tr").nth(leader - 1)).containsText("catching up");
     assertThat(page.locator("figure", text("Lag in entries")).locator(".legend"))
         .containsText(Pattern.compile("peer " + leader + ": [1-9]"));
-    screenshot(page, "in-transit");
+    String catchingUp = "Member %d is catching up: it receives a snapshot from %d";
+    awaitVerdict(page, now -> catchingUp.formatted(leader, now));
+    assertOnFirstScreen(page, "snapshot");
     proxies.get(leader).trickle(64 << 10, Duration.ZERO);
     assertThat(page.locator("#members tbody tr[data-state=connected]")).hasCount(3);
     assertThat(transfer).hasCount(0);
+    awaitHealthy(page);
     page.close();
 
     for (ColorScheme scheme : List.of(ColorScheme.LIGHT, ColorScheme.DARK)) {
@@ -126,8 +207,8 @@ class JournalPageInteropTest {
       Page later = open(third, width, scheme);
       assertThat(later.locator("#timeline")).containsText(Pattern.compile(snapshot));
       assertThat(later.locator("#timeline")).containsText(Pattern.compile(election));
-      assertThat(later.locator("#timeline"))
-          .containsText("Member %d: the link to %d was cut".formatted(follower, leader));
+      assertThat(later.locator("#timeline")).containsText(lost);
+      assertThat(later.locator("#timeline")).containsText(leader + " is reachable again");
       later.getByText("By class").click();
       assertThat(cell(later, follower, leader))
           .containsText(Pattern.compile("proposal [\\d.]+\\s[KM]iB"));
@@ -136,6 +217,65 @@ class JournalPageInteropTest {
       later.close();
     }
     assertThat(errors).isEmpty();
+  }
+
+  private static int awaitHealthy(Page page) {
+    return awaitVerdict(page, "3 of 3 members are ready, and %d leads"::formatted);
+  }
+
+  /** Waits until the first line matches the pattern for the current leader, and returns that. */
+  private static int awaitVerdict(Page page, IntFunction<String> pattern) {
+    AtomicInteger leader = new AtomicInteger();
+    await()
+        .pollInSameThread()
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () -> {
+              List<String> roles = page.locator("#members tbody td:nth-child(4)").allTextContents();
+              assertThat(roles).containsOnlyOnce("leader");
+              leader.set(roles.indexOf("leader") + 1);
+              assertThat(page.locator("#verdict").textContent()).matches(pattern.apply(leader.get()));
+            });
+    return leader.get();
+  }
+
+  /** Checks that the verdict is the first line on a phone and a desktop, and takes screenshots. */
+  private static void assertOnFirstScreen(Page page, String name) {
+    for (ColorScheme scheme : List.of(ColorScheme.DARK, ColorScheme.LIGHT)) {
+      page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(scheme));
+      for (int width : List.of(360, 1280)) {
+        page.setViewportSize(width, width == 360 ? 640 : 844);
+        page.evaluate("scrollTo(0, 0)");
+        Locator verdict = page.locator("#verdict");
+        assertThat(verdict).isInViewport(new IsInViewportOptions().setRatio(1));
+        assertThat(verdict.boundingBox().y).isLessThan(page.locator("h1").boundingBox().y);
+        Path file = Path.of("target", "%s-%d-%s.png".formatted(name, width, scheme));
+        page.screenshot(new Page.ScreenshotOptions().setPath(file).setFullPage(width > 360));
+      }
+    }
+  }
+
+  private static boolean isFrom(int id, String head) {
+    return head.toLowerCase(Locale.ROOT).contains("x-server-from: " + id + "\r");
+  }
+
+  /** Lets one read of 64 KiB pass every 653 ms, on the stream that the receiver has dialled. */
+  private void limitEntries(int sender, int receiver) {
+    TcpProxy proxy = proxies.get(sender);
+    AtomicBoolean open = new AtomicBoolean();
+    proxy.hold(
+        (head, direction) ->
+            direction == TcpProxy.Direction.TO_CLIENT
+                && head.contains("/stream/msgapp")
+                && isFrom(receiver, head)
+                && !open.getAndSet(false));
+    limits.add(
+        Flux.interval(Duration.ofMillis(653))
+            .subscribe(
+                n -> {
+                  open.set(true);
+                  proxy.target(members.peerPort(sender)); // This wakes the held connections.
+                }));
   }
 
   private void write(int id, int bytes) {

@@ -73,6 +73,7 @@ public final class Link {
   public synchronized void transferred(PeerChannel channel, Direction direction, long bytes) {
     // The polling for these figures would otherwise be most of an idle link's traffic.
     long counted = channel == PeerChannel.REPORT ? 0 : bytes;
+    traffic(direction).transferred(channel, counted);
     if (direction == Direction.SEND) {
       sent += counted;
     } else {

@@ -3,16 +3,19 @@
 package io.raftwire.metrics.internal.report;
 
 import io.raftwire.MessageClass;
+import io.raftwire.PeerChannel;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.Stream;
 
-/** What one direction of a link carries: bytes by class, and snapshots in transit. Thread-safe. */
+/** What one direction of a link carries: bytes by class and channel, and snapshots. Thread-safe. */
 public final class LinkTraffic {
 
   private static final MessageClass[] CLASSES = MessageClass.values();
+  private static final PeerChannel[] CHANNELS = PeerChannel.values();
 
   private final AtomicLongArray totals = new AtomicLongArray(CLASSES.length);
+  private final AtomicLongArray wire = new AtomicLongArray(CHANNELS.length);
 
   // Guarded by this. The transfers that overlap, as those of hosts do, are shown as one.
   private int transfers;
@@ -32,6 +35,12 @@ public final class LinkTraffic {
   @SuppressWarnings("EnumOrdinal") // The array is private, and has the same order.
   private void add(MessageClass messageClass, long bytes) {
     totals.addAndGet(messageClass.ordinal(), bytes);
+  }
+
+  /** Adds bytes on the wire. Unlike those of the classes, they include unfinished messages. */
+  @SuppressWarnings("EnumOrdinal") // The array is private, and has the same order.
+  void transferred(PeerChannel channel, long bytes) {
+    wire.addAndGet(channel.ordinal(), bytes);
   }
 
   /** Notes the start of a transfer, whose size in bytes is negative if it is unknown. */
@@ -59,6 +68,11 @@ public final class LinkTraffic {
     for (int i = 0; i < CLASSES.length; i++) {
       if (totals.get(i) > 0) {
         json.put(prefix + CLASSES[i].label(), totals.get(i));
+      }
+    }
+    for (int i = 0; i < CHANNELS.length; i++) {
+      if (wire.get(i) > 0) {
+        json.put(prefix + "wire." + CHANNELS[i].label(), wire.get(i));
       }
     }
   }

@@ -39,6 +39,7 @@ import reactor.core.publisher.Mono;
  *  "links": {"2": {"urls": "http://b:2380", "state": "connected", "rtt": 0.0004,
  *                  "sent": 9000, "received": 4000, "saved": 0,
  *                  "send.append": 7000, "receive.proposal": 3000,
+ *                  "send.wire.msgapp": 7200, "dropped": 0,
  *                  "dropsSent": false, "dropsReceived": false}},
  *  "snapshots": [{"peer": "2", "direction": "send", "progress": 1000, "size": 5000}],
  *  "events": [{"name": "elected", "peer": "2", "time": 70100, "until": 70100,
@@ -48,7 +49,7 @@ import reactor.core.publisher.Mono;
  * The time is in milliseconds of a monotonic clock, and the byte counts are totals without the
  * reports themselves. An unknown value is absent. A link drops messages during an injected
  * partition. A link between hosts that carries no messages has {@code "blocked": true}. A link has
- * the message bytes of each direction and class. The snapshots are those in transit, with a size of
+ * the message bytes of each direction and class, the bytes on the wire of each channel, and the number of messages that were dropped for a harmful reason. The snapshots are those in transit, with a size of
  * -1 if it is unknown. The events are those of the last hour, and at most 40 of each {@link
  * TimelineEvent.Kind}.
  *
@@ -74,8 +75,13 @@ public final class Reports {
           "node.disk.free",
           "host.groups",
           "host.leaders",
+          "host.leaderless.groups",
+          "host.failed.groups",
           "host.busiest.group",
           "host.busiest.bytes.per.second");
+
+  // As in the alert RaftwireMessagesDropped.
+  private static final Set<String> HARMLESS_DROPS = Set.of("superseded", "removed", "unknown-group");
 
   private record Received(String report, long time) {}
 
@@ -255,6 +261,13 @@ public final class Reports {
     return values;
   }
 
+  private long harmfulDrops(String peer) {
+    return registry.find(PREFIX + "dropped.messages").tag("peer", peer).counters().stream()
+        .filter(counter -> !HARMLESS_DROPS.contains(String.valueOf(counter.getId().getTag("reason"))))
+        .mapToLong(counter -> (long) counter.count())
+        .sum();
+  }
+
   private long millis() {
     return TimeUnit.NANOSECONDS.toMillis(registry.config().clock().monotonicTime());
   }
@@ -277,6 +290,7 @@ public final class Reports {
     Map<String, Object> describe() {
       Map<String, Object> json = link.describe();
       json.put("urls", urls.get());
+      json.put("dropped", harmfulDrops(link.peer));
       return json;
     }
 

@@ -1,0 +1,365 @@
+// Copyright 2026 The Raftwire Authors. SPDX-License-Identifier: Apache-2.0
+// The page's first line: whether the cluster is healthy, and otherwise its worst problem.
+//
+// A fault is one problem. The sentence about a member names the link that explains its state, and
+// that link is not counted again. Neither are the links of a member that is down.
+
+import {TRANSIENT} from './cluster.js';
+import {capitalize, plural} from './format.js';
+import {DROPPED, HARMFUL, SENT} from './names.js';
+
+/** The kinds of problem with their tones, the worst first. */
+const TONES = {
+  isolated: 'bad',
+  noQuorum: 'bad',
+  noLeader: 'bad',
+  failedGroups: 'bad',
+  down: 'bad',
+  leaderless: 'bad',
+  notReady: 'bad',
+  brokenLink: 'bad',
+  unfounded: 'warn',
+  atRisk: 'warn',
+  snapshot: 'warn',
+  lag: 'warn',
+  saturated: 'warn',
+  drops: 'warn',
+  move: 'warn',
+  unknown: 'unknown',
+};
+const RANKS = Object.keys(TONES);
+
+const WITHOUT_DATA = {
+  connecting: {tone: 'unknown', text: "The cluster's state is unknown: this page is loading"},
+  lost: {tone: 'bad', text: "The cluster's state is unknown: this page's member does not respond"},
+  stale: {tone: 'warn', text: "The cluster's state is unknown: this page's data is out of date"},
+};
+
+const MAX_NAMES = 4;
+
+const english = new Intl.ListFormat('en-GB');
+
+/** Returns {text, tone}. The connection is 'live', 'connecting', 'lost' or 'stale'. */
+export function verdict(view, connection) {
+  if (connection !== 'live') return WITHOUT_DATA[connection];
+  if (!view?.cluster.report(view.cluster.local)) {
+    return {tone: 'unknown', text: "The cluster's state is unknown: this process has no report"};
+  }
+  const diagnosis = new Diagnosis(view);
+  const [worst, ...rest] = diagnosis.problems();
+  if (!worst) return {tone: 'good', text: capitalize(diagnosis.summary())};
+  const others = rest.filter(({kind}) => kind !== 'unknown').length;
+  const more = others ? ` (and ${plural(others, 'more problem')})` : '';
+  return {tone: TONES[worst.kind], text: capitalize(worst.text) + more};
+}
+
+class Diagnosis {
+  #view;
+  #cluster;
+  #own;
+  #noun;
+  #ids;
+  #down;
+  #leader;
+  #found = [];
+  // The pairs of members whose link a problem has named, and the members that one is about.
+  #explained = new Set();
+
+  constructor(view) {
+    const {cluster} = view;
+    this.#view = view;
+    this.#cluster = cluster;
+    this.#own = cluster.report(cluster.local);
+    this.#noun = view.isHost ? 'host' : 'member';
+    this.#ids = view.clusterIds;
+    this.#down = this.#ids.filter(id => cluster.isDown(id));
+    this.#leader = cluster.leader();
+  }
+
+  /** Returns the {kind, text} problems, the worst first. */
+  problems() {
+    const voters = this.#cluster.voters();
+    const isReplica = !this.#view.isHost && this.#own.condition !== undefined;
+    if (this.#own.cluster === '0' || (isReplica && !voters.length && !this.#leader)) {
+      const waits = ['no leader', 'starting'].includes(this.#own.condition) || this.#view.isHost;
+      const state = waits
+        ? 'waits for a cluster to be founded, or to be added to one'
+        : `is not ready: ${this.#own.condition}`;
+      this.#add('unfounded', `${this.#subject([this.#own.id])} ${state}`);
+    } else if (this.#cluster.isIsolated()) {
+      const others = this.#ids.length > 2 ? 'the others are' : 'the other is';
+      this.#add(
+        'isolated',
+        `${this.#subject([this.#own.id])} reaches no other ${this.#noun}: it is cut off, or ${others} down`,
+      );
+    } else {
+      this.#checkAvailability(voters);
+      this.#cluster.reports.forEach(report => this.#checkMember(report));
+      this.#checkSnapshots();
+      this.#checkLinks();
+      this.#checkGroups();
+      this.#checkMeters();
+      this.#checkUnknown();
+    }
+    return this.#found.sort((a, b) => RANKS.indexOf(a.kind) - RANKS.indexOf(b.kind));
+  }
+
+  /** Returns how many members are ready, and which one leads. */
+  summary() {
+    const {reports} = this.#cluster;
+    const isRaft = reports.some(({condition}) => condition !== undefined);
+    const good = reports.filter(
+      ({id}) => !isRaft || this.#cluster.condition(id) === 'ready',
+    ).length;
+    const state = `${good === 1 ? 'is' : 'are'} ${isRaft ? 'ready' : 'connected'}`;
+    const counted = `${good} of ${plural(this.#ids.length, this.#noun)} ${state}`;
+    if (this.#own.stopped?.count === 0) return `${counted}, and every group has a quorum`;
+    return this.#leader ? `${counted}, and ${this.#names([this.#leader])} leads` : counted;
+  }
+
+  #checkAvailability(voters) {
+    const down = this.#down;
+    const areDown = `${this.#subject(down)} ${down.length === 1 ? 'is' : 'are'} down`;
+    const because = down.length ? `: ${areDown}` : '';
+    const up = voters.filter(id => !down.includes(id));
+    const stopped = this.#own.stopped?.count;
+    // The voters without a report may have a leader, unless they are too few.
+    const unknown = up.filter(id => this.#cluster.report(id)?.condition === undefined);
+    if (stopped > 0) {
+      this.#add('noQuorum', `${plural(stopped, 'group has', 'groups have')} no quorum${because}`);
+    } else if (voters.length && 2 * up.length <= voters.length) {
+      this.#add('noQuorum', `the cluster has no quorum${because}`);
+    } else if (voters.length && !this.#leader && 2 * unknown.length <= voters.length) {
+      const sick = this.#cluster.reports.find(
+        ({condition}) => ![undefined, 'ready', 'no leader'].includes(condition),
+      );
+      const cause = because || (sick ? `: ${this.#notReady(sick.id)}` : '');
+      if (sick && !because) this.#explained.add(sick.id);
+      this.#add('noLeader', `the cluster has no leader${cause}`);
+    } else if (down.length) {
+      this.#add('down', `${areDown}; ${this.summary()}`);
+    }
+  }
+
+  #checkMember({id, gauges}) {
+    const cluster = this.#cluster;
+    const condition = cluster.condition(id);
+    const subject = this.#subject([id]);
+    const failed = gauges['host.failed.groups'];
+    if (failed > 0) {
+      this.#add(
+        'failedGroups',
+        `an error has stopped ${plural(Number(failed), 'group')} on ${subject}`,
+      );
+    }
+    if (condition === undefined || condition === 'ready' || this.#explained.has(id)) return;
+    const snapshot = cluster.snapshots().find(({to}) => to === id);
+    if (condition === 'no leader') {
+      if (this.#has('noQuorum') || this.#has('noLeader')) return;
+      this.#add('leaderless', `${subject} has no leader${this.#cause(id)}`);
+    } else if (snapshot && TRANSIENT.includes(condition)) {
+      this.#addSnapshot(snapshot);
+    } else if (TRANSIENT.includes(condition)) {
+      this.#add('lag', `${subject} is ${condition}${this.#cause(id)}`);
+    } else {
+      this.#add(
+        'notReady',
+        this.#notReady(id) +
+          (condition.endsWith('no leader') ? this.#cause(id).replace(':', ';') : ''),
+      );
+    }
+  }
+
+  #notReady(id) {
+    const condition = this.#cluster.condition(id).replace(/^(save|apply) stage/, 'its $&');
+    return `${this.#subject([id])} is not ready: ${condition}`;
+  }
+
+  /** Returns the end of a sentence that names what is wrong between a member and its leaders. */
+  #cause(id) {
+    const peers = (this.#leader ? [this.#leader] : this.#ids).filter(
+      peer => peer !== id && !this.#down.includes(peer),
+    );
+    for (const state of ['cut', 'one-way', 'saturated']) {
+      const affected = peers.filter(peer => this.#fault(id, peer)?.state === state);
+      if (!affected.length) continue;
+      affected.forEach(peer => this.#explained.add(pair(id, peer)));
+      const way = state === 'saturated' && this.#fault(id, affected[0]).to === id ? 'from' : 'to';
+      const names = this.#names(affected);
+      return affected.length === 1
+        ? `: its link ${way} ${names} is ${state}`
+        : `: its links ${way} ${names} are ${state}`;
+    }
+    return '';
+  }
+
+  /** Returns the worst {state, from, to} of the two directions between two members, if any. */
+  #fault(one, other) {
+    const cluster = this.#cluster;
+    const ways = [
+      [one, other],
+      [other, one],
+    ].map(([from, to]) => ({from, to, state: cluster.link(from, to).state}));
+    const find = state => ways.find(way => way.state === state);
+    // A single pause of a process also makes the matrix say so for a moment.
+    const saturated = ways.find(({from, to}) => cluster.staysSaturated(from, to));
+    return (
+      find('one-way') ??
+      find('cut') ??
+      find('blocked') ??
+      (saturated && {...saturated, state: 'saturated'})
+    );
+  }
+
+  #checkSnapshots() {
+    for (const snapshot of this.#cluster.snapshots()) {
+      if (!this.#explained.has(snapshot.to) && !this.#down.includes(snapshot.to))
+        this.#addSnapshot(snapshot);
+    }
+  }
+
+  #addSnapshot({from, to}) {
+    // A snapshot fills its link, and the lag grows meanwhile.
+    if (this.#fault(from, to)?.state === 'saturated') this.#explained.add(pair(from, to));
+    this.#explained.add(to);
+    this.#add(
+      'snapshot',
+      `${this.#subject([to])} is catching up: it receives a snapshot from ${this.#names([from])}`,
+    );
+  }
+
+  #checkLinks() {
+    const up = this.#ids.filter(id => !this.#down.includes(id));
+    up.forEach((one, i) => up.slice(i + 1).forEach(other => this.#checkLink(one, other)));
+  }
+
+  #checkLink(one, other) {
+    if (this.#explained.has(pair(one, other))) return;
+    const cluster = this.#cluster;
+    const {state, from, to} = this.#fault(one, other) ?? {};
+    const between = `the link between ${this.#names([one, other])}`;
+    const directed = `the link from ${this.#names([from])} to ${this.#names([to])}`;
+    const follower = [one, other].find(id => id !== this.#leader);
+    if (state === 'cut') {
+      const hidden = [one, other].find(id => !cluster.report(id));
+      this.#add(
+        'brokenLink',
+        `${between} is cut${hidden ? `, and the state of ${this.#names([hidden])} is unknown` : ''}`,
+      );
+    } else if (state === 'one-way') {
+      this.#add(
+        'brokenLink',
+        `${between} is one-way: ${this.#names([from])} cannot reach ${this.#names([to])}`,
+      );
+    } else if (state) {
+      this.#add(state === 'saturated' ? state : 'brokenLink', `${directed} is ${state}`);
+    } else if ([one, other].includes(this.#leader) && cluster.isSilent(follower)) {
+      if (cluster.condition(follower) === 'no leader') return;
+      this.#add(
+        'brokenLink',
+        `${this.#subject([follower])} does not respond to the leader ${this.#names([this.#leader])}`,
+      );
+    } else {
+      for (const [sender, receiver] of [
+        [one, other],
+        [other, one],
+      ]) {
+        if (cluster.drops(sender, receiver) && !this.#explained.has(receiver)) {
+          this.#add(
+            'drops',
+            `${this.#subject([sender])} drops messages on its link to ${this.#names([receiver])}`,
+          );
+        }
+      }
+    }
+  }
+
+  #checkGroups() {
+    const {atRisk, moves} = this.#own;
+    if (this.#down.length) return;
+    if (atRisk?.count > 0) {
+      this.#add('atRisk', `one more failure would stop ${plural(atRisk.count, 'group')}`);
+    }
+    const blocked = moves?.first?.find(({obstacle}) => obstacle);
+    if (blocked)
+      this.#add('move', `a replica of group ${blocked.group} cannot move: ${blocked.obstacle}`);
+    // Without another problem, since each of those can leave a group without a leader.
+    const leaderless = this.#found.length
+      ? undefined
+      : this.#ids.find(id => this.#cluster.hasLeaderlessGroups(id));
+    if (leaderless)
+      this.#add('leaderless', `${this.#subject([leaderless])} has groups without a leader`);
+  }
+
+  /** Adds what only this process's meters show, such as a fault of another source in its registry. */
+  #checkMeters() {
+    if (this.#found.length) return;
+    const {all} = this.#view;
+    const off = name =>
+      all.sources.length > 0 && all.find(name).find(({tags}) => all.now(name, tags) === 0)?.tags;
+    const [unready, inactive] = [off('raftwire.node.ready'), off('raftwire.peer.active')];
+    if (unready) {
+      this.#add('notReady', `the source “${unready.source}” is not ready`);
+    } else if (inactive) {
+      this.#add(
+        'brokenLink',
+        `the source “${inactive.source}” has no connection to ${this.#names([inactive.peer])}`,
+      );
+    } else if (all.rate(DROPPED, HARMFUL) > 0) {
+      this.#add(
+        'drops',
+        `${all.sources.length ? 'this process' : this.#subject([this.#own.id])} drops messages`,
+      );
+    }
+  }
+
+  #checkUnknown() {
+    const cluster = this.#cluster;
+    const {all, isHost, isNode} = this.#view;
+    const isRaft =
+      isHost || isNode || cluster.reports.some(({condition}) => condition !== undefined);
+    const isKnown = id => cluster.report(id) && (!isRaft || cluster.condition(id) !== undefined);
+    // A registry may also have the meters of a member of another cluster.
+    const locals = all
+      .groups([SENT], ['local'])
+      .map(({local}) => local)
+      .filter(id => id && id !== '0');
+    const unknown = [...new Set([...this.#ids, ...locals])].filter(id => !isKnown(id));
+    if (unknown.length) {
+      const leads = this.#leader ? `; ${this.#names([this.#leader])} leads` : '';
+      const lacks = unknown.some(id => cluster.report(id)) ? 'a reported condition' : 'a report';
+      this.#add(
+        'unknown',
+        `the state of ${this.#subject(unknown)} is unknown, for lack of ${lacks}${leads}`,
+      );
+    } else if (isHost && !this.#own.stopped) {
+      this.#add('unknown', `${this.summary()}, but the state of the groups is unknown`);
+    } else if (!isRaft && this.#ids.length === 1) {
+      this.#add('unknown', `${this.#subject(this.#ids)} has no peers`);
+    }
+  }
+
+  #add(kind, text) {
+    this.#found.push({kind, text});
+  }
+
+  #has(kind) {
+    return this.#found.some(problem => problem.kind === kind);
+  }
+
+  #names(ids) {
+    const names = ids.map(this.#view.nameOf);
+    const shown = MAX_NAMES - 1;
+    return english.format(
+      names.length > MAX_NAMES
+        ? [...names.slice(0, shown), `${names.length - shown} others`]
+        : names,
+    );
+  }
+
+  #subject(ids) {
+    return `${this.#noun}${ids.length === 1 ? '' : 's'} ${this.#names(ids)}`;
+  }
+}
+
+const pair = (one, other) => [one, other].sort().join(' ');
