@@ -272,13 +272,6 @@ public final class Reports {
     return values;
   }
 
-  private long harmfulDrops(String peer) {
-    return registry.find(PREFIX + "dropped.messages").tag("peer", peer).counters().stream()
-        .filter(counter -> !HARMLESS_DROPS.contains(String.valueOf(counter.getId().getTag("reason"))))
-        .mapToLong(counter -> (long) counter.count())
-        .sum();
-  }
-
   private long millis() {
     return TimeUnit.NANOSECONDS.toMillis(registry.config().clock().monotonicTime());
   }
@@ -301,8 +294,15 @@ public final class Reports {
     Map<String, Object> describe() {
       Map<String, Object> json = link.describe();
       json.put("urls", urls.get());
-      json.put("dropped", harmfulDrops(link.peer));
+      json.put("dropped", Registries.leaves(registry).mapToLong(this::harmfulDrops).max().orElse(0));
       return json;
+    }
+
+    private long harmfulDrops(MeterRegistry source) {
+      return source.find(PREFIX + "dropped.messages").tags("local", local.toString(), "peer", link.peer).counters().stream()
+          .filter(counter -> !HARMLESS_DROPS.contains(String.valueOf(counter.getId().getTag("reason"))))
+          .mapToLong(counter -> (long) counter.count())
+          .sum();
     }
 
     void refresh() {

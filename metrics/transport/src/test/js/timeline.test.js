@@ -1,0 +1,69 @@
+// Copyright 2026 The Raftwire Authors. SPDX-License-Identifier: Apache-2.0
+
+import {deepEqual, equal} from 'node:assert/strict';
+import {test} from 'node:test';
+import {Fixture} from './fixture.js';
+
+test('a killed member is one event, and so is its return', () => {
+  const fixture = new Fixture({leader: 3});
+  const restarted = fixture.reports[3];
+  fixture.run(1);
+  fixture.kill(3);
+  [1, 2].forEach(id => fixture.event(id, 'leader-lost', 3));
+  fixture.run(3);
+  fixture.reports[3] = restarted;
+  fixture.setLink(1, 3, 'connected');
+  fixture.run(2);
+  fixture.setLink(2, 3, 'connected');
+  fixture.event(3, 'leader-found', 1);
+  fixture.run(1);
+  deepEqual(fixture.timeline(), ['Member 3 is reachable again', 'Member 3 became unreachable']);
+});
+
+test('each cut between two live members is one event', () => {
+  const fixture = new Fixture({size: 5});
+  fixture.cut(2, 3);
+  fixture.cut(4, 3);
+  fixture.run(1);
+  fixture.setLink(2, 3, 'connected');
+  fixture.setLink(3, 2, 'connected');
+  fixture.run(1);
+  fixture.cut(2, 3);
+  fixture.run(1);
+  deepEqual(fixture.timeline().sort(), [
+    'The link between 2 and 3 was cut',
+    'The link between 2 and 3 was cut',
+    'The link between 2 and 3 was restored',
+    'The link between 3 and 4 was cut',
+  ]);
+});
+
+test('the events of a peer are untrusted', () => {
+  const fixture = new Fixture();
+  fixture.event(1, 'cut', 2, {time: 1});
+  fixture.reports[2].events = [null, 7, []];
+  fixture.reports[3].events = 'text';
+  const malformed = [
+    {name: 'constructor'},
+    {name: {toString: 1}},
+    {peer: '<img>'},
+    {peer: 'f'.repeat(999)},
+    {time: 2e6},
+    {time: -1e99},
+    {amount: {}},
+    {count: '1'},
+  ];
+  [...malformed, {}].forEach(more => fixture.event(2, 'cut', 4, more));
+  fixture.run(1);
+  deepEqual(fixture.timeline(), [
+    'The link between 2 and 4 was cut',
+    'The link between 1 and 2 was cut',
+  ]);
+
+  fixture.run(8, () => {
+    fixture.reports[3].events = [];
+    for (let i = 0; i < 999; i++) fixture.event(3, 'cut', 5, {time: fixture.time - i});
+  });
+  equal(fixture.timeline().length, 242);
+  equal(fixture.timeline().at(-1), 'The link between 1 and 2 was cut');
+});
