@@ -11,6 +11,7 @@ const KEPT_REPORTS = 16;
 const KEPT_MILLIS = 20_000;
 // In seconds. A single long wait, or a single late probe, saturates a link for less than this.
 const SATURATED_CHECKS = 6;
+// A sender whose buffers take a burst waits for nothing for a while.
 const SATURATED_PAUSE_MILLIS = 5000;
 const SILENT_MILLIS = 3500;
 const LEADERLESS_REPORTS = 5;
@@ -118,8 +119,8 @@ export class Cluster {
   }
 
   #isSlow(from, to) {
-    const {state, channels, unfinished} = this.link(from, to);
-    return channels && (state === 'saturated' || unfinished || channels.snapshot > 0);
+    const {state, channels} = this.link(from, to);
+    return channels && (state === 'saturated' || channels.snapshot > 0);
   }
 
   lagAt(id, time) {
@@ -253,20 +254,29 @@ export class Cluster {
     const flow = other
       ? flowOf(this.#recent.get(to), from, 'receive', hints)
       : flowOf(this.#recent.get(from), to, 'send', hints);
-    return {state, rtt: (own ?? other).rtt, saved: own?.saved, ...flow};
+    // The sender notices nothing until its buffers are full, which can take a minute.
+    return {
+      state: other && flow.isThin ? 'saturated' : state,
+      rtt: (own ?? other).rtt,
+      saved: own?.saved,
+      ...flow,
+    };
   }
 
   /** Returns whether a link has been saturated for a while. Its sender's event knows for how long. */
   staysSaturated(from, to) {
     const report = this.report(from);
-    return listOf(report?.events, MAX_EVENTS).some(
-      ({name, peer, count, until}) =>
-        name === 'saturated' &&
-        peer === to &&
-        isCount(count) &&
-        isCount(until) &&
-        count >= SATURATED_CHECKS &&
-        report.time - until <= SATURATED_PAUSE_MILLIS,
+    return (
+      (this.report(to) && this.link(from, to).isThin) ||
+      listOf(report?.events, MAX_EVENTS).some(
+        ({name, peer, count, until}) =>
+          name === 'saturated' &&
+          peer === to &&
+          isCount(count) &&
+          isCount(until) &&
+          count >= SATURATED_CHECKS &&
+          report.time - until <= SATURATED_PAUSE_MILLIS,
+      )
     );
   }
 

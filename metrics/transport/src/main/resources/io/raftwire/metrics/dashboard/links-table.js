@@ -39,8 +39,11 @@ export function linksTable(extension) {
 }
 
 /** Returns the row of a peer, and those of its channels that have carried or queued bytes. */
-function rowsOf(view, {filter, label, state, rtt}) {
+function rowsOf(view, link) {
   const {meters, cluster} = view;
+  const {filter, label, rtt} = link;
+  const isSaturated = cluster.link(view.localOf(filter), filter.peer).state === 'saturated';
+  const state = link.state === 'connected' && isSaturated ? 'saturated' : link.state;
   const {source, peer} = filter;
   const key = `${source} ${peer}`;
   const inTransit = wire =>

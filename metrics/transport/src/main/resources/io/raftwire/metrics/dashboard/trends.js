@@ -37,10 +37,10 @@ export function rateOf(reports, peer, name, minMillis = 1) {
 }
 
 /**
- * Returns {rate, channels, classes, totals} for one direction of a link. The rates of the channels
- * add up to the whole rate, and so do those of the classes, unless the link compresses.
- *
- * The sender's description of the link and its role help to name the bytes of an unfinished message.
+ * Returns {rate, channels, classes, totals, isThin} for one direction of a link. The rates of the
+ * channels add up to the whole rate, and so do those of the classes, unless the link compresses.
+ * A link is thin if a message needs seconds to pass it. The sender's description of the link and
+ * its role help to name the bytes of such a message.
  */
 export function flowOf(reports, peer, direction, {sender, role}) {
   const link = reports.at(-1).links[peer];
@@ -54,7 +54,7 @@ export function flowOf(reports, peer, direction, {sender, role}) {
 
   // A message is counted when it is complete, but a thin link needs seconds for a large one.
   const missing = sum(MESSAGE_CHANNELS.map(name => channels[name])) - sum(Object.values(classes));
-  const unfinished = unfinishedChannel(samplesOf(reports, peer), direction);
+  const [unfinished, again] = unfinishedChannels(samplesOf(reports, peer), direction);
   if (unfinished || (missing < 0 && !compressed)) {
     const sent = name => amount(sender, `send.${name}`) || totals[name];
     const owner =
@@ -68,17 +68,16 @@ export function flowOf(reports, peer, direction, {sender, role}) {
   classes.snapshot = channels.snapshot;
   const rest = rate - sum(Object.values(classes));
   classes.overhead = rest < 0 && compressed ? null : Math.max(0, rest);
-  return {rate, channels, classes, totals, unfinished: Boolean(unfinished)};
+  return {rate, channels, classes, totals, isThin: Boolean(again)};
 }
 
-/** Returns a channel that carried far more between two reports than the messages that it completed. */
-function unfinishedChannel(samples, direction) {
-  return MESSAGE_CHANNELS.find(channel =>
-    samples.slice(1).some((sample, i) => {
-      const gain = name => increase(samples[i], sample, `${direction}.${name}`);
-      return gain(`wire.${channel}`) > Math.max(MIN_LOAD_BYTES, 4 * sum(MESSAGE_CLASSES.map(gain)));
-    }),
-  );
+/** Returns a channel for each interval in which it carried far more than the completed messages. */
+function unfinishedChannels(samples, direction) {
+  return samples.slice(1).flatMap((sample, i) => {
+    const gain = name => increase(samples[i], sample, `${direction}.${name}`);
+    const threshold = Math.max(MIN_LOAD_BYTES, 4 * sum(MESSAGE_CLASSES.map(gain)));
+    return MESSAGE_CHANNELS.find(channel => gain(`wire.${channel}`) > threshold) ?? [];
+  });
 }
 
 /** Returns 'falling behind', 'lagging' or undefined for a member, from the reports of a leader. */
