@@ -233,7 +233,7 @@ test('harmful drops and missing responses show on any page', () => {
   const fixture = new Fixture({local: 2});
   equal(
     fixture.run(3, () => fixture.count(1, 3, {dropped: 5})).at(-1),
-    'warn: Member 1 drops messages on its link to 3',
+    'warn: Member 1 has dropped messages on its link to 3',
   );
   equal(fixture.settled(), HEALTHY);
   equal(

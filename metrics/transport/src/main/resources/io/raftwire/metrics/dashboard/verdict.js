@@ -267,7 +267,7 @@ class Diagnosis {
         if (cluster.drops(sender, receiver) && !this.#explained.has(receiver)) {
           this.#add(
             'drops',
-            `${this.#subject([sender])} drops messages on its link to ${this.#names([receiver])}`,
+            `${this.#subject([sender])} has dropped messages on its link to ${this.#names([receiver])}`,
           );
         }
       }
@@ -308,7 +308,7 @@ class Diagnosis {
     } else if (all.rate(DROPPED, HARMFUL) > 0) {
       this.#add(
         'drops',
-        `${all.sources.length ? 'this process' : this.#subject([this.#own.id])} drops messages`,
+        `${all.sources.length ? 'this process' : this.#subject([this.#own.id])} has dropped messages`,
       );
     }
   }
