@@ -99,7 +99,7 @@ test('series of zeros add no lines, and the tag local no sources', () => {
     [SENT, {local: '1', peer: '2', channel: 'pipeline'}, [0, 0]],
     ['raftwire.sent.bytes', {local: '1', peer: '2', class: 'vote'}, [0, 0]],
     [SENT, {local: '0', peer: 'unknown', channel: 'control'}, [0, 0]],
-    [RECEIVED, {local: '0', peer: 'unknown', channel: 'control'}, [0, 0]],
+    [RECEIVED, {local: '0', peer: 'unknown', channel: 'control'}, [7, 7]],
   ];
   const labels = split =>
     trafficLines(viewOfSeries(split, ...series), SENT).map(({label}) => label);

@@ -229,6 +229,13 @@ after(
   'bad: The source “app b” has no connection to 2',
 );
 
+after(
+  'a member that has not read its log yet',
+  {size: 1},
+  fixture => Object.assign(fixture.reports[1], {condition: 'no leader', gauges: {'node.term': 2}}),
+  'warn: Member 1 is starting',
+);
+
 test('harmful drops and missing responses show on any page', () => {
   const fixture = new Fixture({local: 2});
   equal(

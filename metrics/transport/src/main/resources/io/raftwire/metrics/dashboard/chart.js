@@ -1,5 +1,6 @@
 // Copyright 2026 The Raftwire Authors. SPDX-License-Identifier: Apache-2.0
-// A time chart on uPlot. Its legend shows the values under the pointer or the arrow keys, and otherwise the latest.
+// A time chart on uPlot. Its legend shows the values under the pointer or the arrow keys, and
+// otherwise the latest.
 
 import uPlot from './uplot.js';
 import {make, rows, set} from './dom.js';
@@ -27,7 +28,10 @@ export class Chart {
   #time = make('span', {class: 'muted'});
   #box;
 
-  /** A sparse chart also draws points, since a value may have no neighbor. In a stacked chart, the top line is the sum. */
+  /**
+   * A sparse chart also draws points, since a value may have no neighbor. In a stacked chart, the
+   * top line is the sum.
+   */
   constructor(title, format, {height = 130, sparse = false, stacked = false} = {}) {
     this.#stacked = stacked;
     this.#format = format;
@@ -52,8 +56,8 @@ export class Chart {
   }
 
   /**
-   * Draws lines of {label, title, values, color, now}. The times are in seconds, a color is a number
-   * or a tone, and `now` replaces the latest value in the legend.
+   * Draws lines of {label, title, values, color, now}. The times are in seconds, a color is a
+   * number or a tone, and `now` replaces the latest value in the legend.
    */
   show(times, span, lines) {
     // If there are more lines than colors, the largest are drawn.

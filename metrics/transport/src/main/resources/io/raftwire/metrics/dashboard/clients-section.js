@@ -25,7 +25,8 @@ export function clients() {
       .filter((line, i) => i === 0 || line.values.some(rate => rate > 0));
   return section(
     'Clients',
-    ({meters}) => meters.now(REQUESTS) !== null,
+    // The counters stay after the port has closed.
+    ({meters}) => meters.now('raftwire.client.limit') !== null,
     grid(
       'halves',
       grid(

@@ -62,7 +62,9 @@ export function busiestRows({cluster, titleOf}) {
     }));
 }
 
-/** Returns the rows of the first moves as this host sees them; those with an obstacle come first. */
+/**
+ * Returns the rows of the first moves as this host sees them; those with an obstacle come first.
+ */
 export function moveRows({cluster, titleOf}) {
   const host = id => (id ? titleOf(id) : '–');
   return (cluster.report(cluster.local)?.moves?.first ?? []).map(

@@ -60,7 +60,10 @@ export class Cluster {
     this.ids = [...new Set([...peers, ...this.#members()])];
   }
 
-  /** Keeps each member's events, also beyond its restart. A peer's events are untrusted, and it cannot displace those of others. */
+  /**
+   * Keeps each member's events, also beyond its restart. A peer's events are untrusted, and it
+   * cannot displace those of others.
+   */
   #noteEvents(report, arrival) {
     const known = this.#events.get(report.id) ?? new Map();
     for (const {name, peer, time, until, count, amount} of listOf(report.events, MAX_EVENTS)) {
@@ -73,7 +76,8 @@ export class Cluster {
         !(age >= 0 && age < arrival)
       )
         continue;
-      // The members' clocks may differ, so the age counts. The first result stays, or the row would jitter.
+      // The members' clocks may differ, so the age counts. The first result stays, or the row would
+      // jitter.
       const key = `${name} ${peer} ${time}`;
       known.set(key, {
         name,
@@ -91,7 +95,10 @@ export class Cluster {
     );
   }
 
-  /** Returns the {name, reporter, peer, time, duration, count, amount} events of all members, with this member's wall time. */
+  /**
+   * Returns the {name, reporter, peer, time, duration, count, amount} events of all members, with
+   * this member's wall time.
+   */
   events() {
     return [...this.#events.values()].flatMap(known => [...known.values()]);
   }
@@ -133,9 +140,10 @@ export class Cluster {
 
   /** Returns a member's report, unless it is too old to be shown as current. */
   report(id) {
-    const isCut = this.#recent.get(this.local)?.at(-1).links[id]?.state === 'cut';
-    const isFresh = this.#ages.get(id) <= (isCut ? RENEWAL_MILLIS : FRESH_MILLIS);
-    return isFresh ? this.#recent.get(id).at(-1) : undefined;
+    const isCut = at => this.#recent.get(this.local)?.at(at)?.links[id]?.state === 'cut';
+    // The last report of a member that has just died would make its link look one-way.
+    const maxAge = isCut(-1) ? (isCut(-2) ? RENEWAL_MILLIS : -1) : FRESH_MILLIS;
+    return this.#ages.get(id) <= maxAge ? this.#recent.get(id).at(-1) : undefined;
   }
 
   /** Returns the condition that a member reports, unless that hides a lag. A transport has none. */
@@ -164,7 +172,9 @@ export class Cluster {
     return this.#members().filter(id => this.report(this.local).gauges[`member.voter/${id}`] === 1);
   }
 
-  /** Returns the id of the leader. One without a report counts if a member is ready to follow it. */
+  /**
+   * Returns the id of the leader. One without a report counts if a member is ready to follow it.
+   */
   leader() {
     const isFollowed = id =>
       this.reports.some(
@@ -178,7 +188,10 @@ export class Cluster {
     return this.#ages.get(id);
   }
 
-  /** A member's own report decides. Without it, a member that is cut off from the leader must not make that a follower. */
+  /**
+   * A member's own report decides. Without it, a member that is cut off from the leader must not
+   * make that a follower.
+   */
   role(id) {
     const values = name =>
       (this.report(id)?.gauges[`${name}/${id}`] === undefined
@@ -190,7 +203,10 @@ export class Cluster {
       : {0: 'learner', 1: 'follower'}[values('member.voter').find(value => value !== undefined)];
   }
 
-  /** Returns the report of the leader. That of a dead one is still fresh when its successor is elected. */
+  /**
+   * Returns the report of the leader. That of a dead one is still fresh when its successor is
+   * elected.
+   */
   #leader() {
     return this.reports
       .filter(({id, gauges}) => gauges[`member.leader/${id}`] === 1)
@@ -205,7 +221,8 @@ export class Cluster {
         : [this.#leader()?.gauges[`member.lag/${id}`]]
     ).filter(Number.isFinite);
     if (all.length) return all.includes(-1) ? null : Math.max(...all);
-    // A new leader does not know the log of a member that needs a snapshot, but that member reports its commit index.
+    // A new leader does not know the log of a member that needs a snapshot, but that member reports
+    // its commit index.
     const missing = this.#leader()?.committed - this.report(id)?.committed;
     return Number.isFinite(missing) && this.report(id).condition !== 'ready'
       ? Math.max(0, missing)
@@ -238,7 +255,9 @@ export class Cluster {
     );
   }
 
-  /** Returns {state, rtt, saved} of what one member sends to another, and the fields of `flowOf`. */
+  /**
+   * Returns {state, rtt, saved} of what one member sends to another, and the fields of `flowOf`.
+   */
   link(from, to) {
     const key = `${from} ${to}`;
     if (!this.#links.has(key)) this.#links.set(key, this.#describe(from, to));
@@ -263,7 +282,9 @@ export class Cluster {
     };
   }
 
-  /** Returns whether a link has been saturated for a while. Its sender's event knows for how long. */
+  /**
+   * Returns whether a link has been saturated for a while. Its sender's event knows for how long.
+   */
   staysSaturated(from, to) {
     const report = this.report(from);
     return (
@@ -303,17 +324,24 @@ export class Cluster {
     );
   }
 
-  /** Returns the state of a direction in which no messages flow between this member and a peer, if there is one. */
+  /**
+   * Returns the state of a direction in which no messages flow between this member and a peer, if
+   * there is one.
+   */
   fault(peer) {
     return [this.link(this.local, peer), this.link(peer, this.local)]
       .map(link => link.state)
       .find(state => state !== 'unknown' && !FLOWING.includes(state));
   }
 
-  /** Returns the {from, to, progress, size} snapshots in transit. The size is undefined if neither end knows it. */
+  /**
+   * Returns the {from, to, progress, size} snapshots in transit. The size is undefined if neither
+   * end knows it.
+   */
   snapshots() {
     const found = new Map();
-    // The receiver's progress comes first, because the sender's includes what is still in its buffers.
+    // The receiver's progress comes first, because the sender's includes what is still in its
+    // buffers.
     for (const direction of ['receive', 'send']) {
       for (const {id, snapshots} of this.reports) {
         for (const {peer, progress, size} of listOf(snapshots, MAX_LINKS).filter(
@@ -334,7 +362,10 @@ export class Cluster {
   }
 }
 
-/** Returns the state of one direction of a link, from the descriptions of its sender and its receiver. */
+/**
+ * Returns the state of one direction of a link, from the descriptions of its sender and its
+ * receiver.
+ */
 function linkState(own, other) {
   if (own?.dropsSent || other?.dropsReceived) {
     return own?.dropsReceived || other?.dropsSent ? 'cut' : 'one-way';

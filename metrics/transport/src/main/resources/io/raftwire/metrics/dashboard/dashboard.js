@@ -19,9 +19,33 @@ import {roleOf, viewOf} from './view.js';
 const STALE_MILLIS = 5000;
 const url = file => new URL(file, import.meta.url);
 
+/** Returns what the reader must know about the data, or an empty text. */
+function noticeOf(state, data) {
+  const last = data?.times.length
+    ? ` The data is from ${clock(data.origin + data.times.at(-1))}.`
+    : '';
+  if (state === 'lost') return `The process does not respond; this page keeps trying.${last}`;
+  if (state === 'stale') return `No new sample has arrived.${last}`;
+  if (state === 'connecting') return '';
+  if (!data.series.size) {
+    return (
+      'The registry has no Raftwire meters yet. ' +
+      'Give the transport, driver, node or host a recorder for this registry.'
+    );
+  }
+  if (data.omitted) {
+    return `${count(data.omitted)} series exceed the dashboard's limit, so the totals are too low.`;
+  }
+  return data.stepwise
+    ? 'This registry reports counters once per step, so rates are late and totals are estimates. ' +
+        'For live values, combine it with a SimpleMeterRegistry in a CompositeMeterRegistry.'
+    : '';
+}
+
 /**
- * Fills the start of <main>, and polls until the page is closed. Returns a function that redraws. An extension may have:
- * title; nameOf(id), which returns undefined for the default; and decorateLink(row, id).
+ * Fills the start of <main>, and polls until the page is closed. Returns a function that redraws.
+ * An extension may have: title; nameOf(id), which returns undefined for the default; and
+ * decorateLink(row, id).
  */
 export function start(extension = {}) {
   const settings = {source: '', split: 'peer', span: 300};
@@ -137,23 +161,7 @@ export function start(extension = {}) {
       set(headline, line.text);
       headline.dataset.tone = line.tone;
     }
-    const last = data?.times.length
-      ? ` The data is from ${clock(data.origin + data.times.at(-1))}.`
-      : '';
-    const text =
-      state === 'lost'
-        ? `The process does not respond; this page keeps trying.${last}`
-        : state === 'stale'
-          ? `No new sample has arrived.${last}`
-          : !data
-            ? ''
-            : !data.series.size
-              ? 'The registry has no Raftwire meters yet. Give the transport, driver, node or host a recorder for this registry.'
-              : data.omitted
-                ? `${count(data.omitted)} series exceed the dashboard's limit, so the totals are too low.`
-                : data.stepwise
-                  ? 'This registry reports counters once per step, so rates are late and totals are estimates. For live values, combine it with a SimpleMeterRegistry in a CompositeMeterRegistry.'
-                  : '';
+    const text = noticeOf(state, data);
     live.dataset.state = state;
     set(live, state === 'lost' ? 'no connection' : state);
     root.classList.toggle('stale', state !== 'live');

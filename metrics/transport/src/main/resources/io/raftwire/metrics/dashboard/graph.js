@@ -7,8 +7,9 @@ const WIDTH = 400;
 const RADIUS = 38;
 
 /**
- * Returns the graph of {name, role, note, state} members: this member at the top, and the others in rows below it.
- * A state is that of the link: connected, silent, disconnected, or a fault that the matrix shows.
+ * Returns the graph of {name, role, note, state} members: this member at the top, and the others in
+ * rows below it. A state is that of the link: connected, silent, disconnected, or a fault that the
+ * matrix shows.
  */
 export function graph(local, others) {
   const perRow = others.length <= 4 ? others.length : Math.min(4, Math.ceil(others.length / 2));

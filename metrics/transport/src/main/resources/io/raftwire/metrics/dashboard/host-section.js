@@ -74,7 +74,8 @@ export function host(extension) {
           ['Host', 'Leaders'],
           '',
           ({meters, cluster, clusterIds, titleOf}) => {
-            // This host knows only the leaders of its own groups, so each host's report decides, as in the table of members.
+            // This host knows only the leaders of its own groups, so each host's report decides, as
+            // in the table of members.
             const reported = id => cluster.report(id)?.gauges['host.leaders'];
             const hosts = [
               ['this host', reported(cluster.local) ?? meters.now('raftwire.host.leaders')],

@@ -60,7 +60,10 @@ function showLink(cell, {cluster, titleOf, split}, from, to) {
   );
 }
 
-/** The matrix of who sends what to whom. If its columns do not fit, each sender's cells wrap and name their receivers. */
+/**
+ * The matrix of who sends what to whom. If its columns do not fit, each sender's cells wrap and
+ * name their receivers.
+ */
 export function matrix() {
   const [head, body] = [make('tr'), make('tbody')];
   const element = make('div', {}, make('table', {id: 'matrix'}, make('thead', {}, head), body));

@@ -5,7 +5,7 @@
 //   run       changes when the process restarts
 //   origin    the wall time of the time 0; all times are in milliseconds
 //   times     the times of the samples; one that was missed has no values
-//   series    [{name, tags, values}]: one value per sample, or a single value if all are equal; null is unknown
+//   series    [{name, tags, values}]: a value per sample, or one if all are equal; null is unknown
 //   changes   [{name, tags, time, from, to}], for the timeline
 //   stepwise  whether counters have a value only once per step of the registry
 //   omitted   the number of series that exceed the server's limit
@@ -24,7 +24,10 @@ const OWN_TAGS = [
   'stage',
 ];
 
-/** Adds a response to the earlier data. Returns null if the two do not overlap, so that the history is needed. */
+/**
+ * Adds a response to the earlier data. Returns null if the two do not overlap, so that the history
+ * is needed.
+ */
 export function merge(old, next) {
   const expand = ({values}) => (Array.isArray(values) ? values : next.times.map(() => values));
   const keyed = new Map(
@@ -54,7 +57,10 @@ export function merge(old, next) {
 /** Adds two values, of which null is unknown. */
 export const add = (one, other) => (one === null ? other : one + (other ?? 0));
 
-/** Queries over the data. A filter maps tags to the values that they must have, or to predicates; `source` counts as a tag. */
+/**
+ * Queries over the data. A filter maps tags to the values that they must have, or to predicates;
+ * `source` counts as a tag.
+ */
 export class Meters {
   #byName = new Map();
   #sampled;
@@ -109,7 +115,9 @@ export class Meters {
     );
   }
 
-  /** Returns the distinct combinations of some tags among the meters that still exist, as filters. */
+  /**
+   * Returns the distinct combinations of some tags among the meters that still exist, as filters.
+   */
   groups(names, tags, filter) {
     const found = new Map(
       names
@@ -146,7 +154,10 @@ export class Meters {
     return this.#sum(this.find(name, filter).map(one => (one.rates ??= this.#rates(one.values))));
   }
 
-  /** Returns the rates of a log index. A node starts at the index that it has recovered, which is not throughput. */
+  /**
+   * Returns the rates of a log index. A node starts at the index that it has recovered, which is
+   * not throughput.
+   */
   advance(name) {
     const values = this.values(name);
     const started = i => !this.data.stepwise && !(values[i - 1] > 0 && values[i] >= values[i - 1]);
@@ -165,7 +176,10 @@ export class Meters {
     return latest.length ? latest.reduce(add) / latest.length : null;
   }
 
-  /** Returns the mean of the durations that timers recorded in each sample, or null where there were none. */
+  /**
+   * Returns the mean of the durations that timers recorded in each sample, or null where there were
+   * none.
+   */
   means(name, filter) {
     const counts = this.rates(name + '.count', filter);
     return this.rates(name + '.sum', filter).map((sum, i) => (counts[i] ? sum / counts[i] : null));
@@ -182,7 +196,8 @@ export class Meters {
     values.forEach((value, i) => {
       if (value === null) return;
       const from = stepwise ? previous : i - 1;
-      // A counter that appears, or decreases, has started at 0. After a gap, it is unknown when it has increased.
+      // A counter that appears, or decreases, has started at 0. After a gap, it is unknown when it
+      // has increased.
       const known = values[from] != null || (previous < 0 && this.#sampled[from]);
       const increase = value >= values[from] ? value - values[from] : value;
       if (known) rates.fill((1000 * increase) / (times[i] - times[from]), from + 1, i + 1);

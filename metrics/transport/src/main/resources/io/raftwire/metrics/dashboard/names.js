@@ -16,3 +16,5 @@ export const HARMFUL = {
 export const POLLING = 'report';
 
 export const SERVICE = {channel: channel => channel !== POLLING};
+// The values of the tag `peer` that are no members, with their labels.
+export const NON_PEERS = {unknown: 'others', clients: 'clients'};

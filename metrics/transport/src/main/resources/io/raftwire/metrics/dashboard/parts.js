@@ -45,7 +45,10 @@ export function chart(title, format, lines, options) {
   return {element: drawn.element, show: view => drawn.show(view.times, view.span, lines(view))};
 }
 
-/** `read` returns rows of {key, cells, state, kind}. `decorate` may add to a row. A column is hidden until it has had a value. */
+/**
+ * `read` returns rows of {key, cells, state, kind}. `decorate` may add to a row. A column is hidden
+ * until it has had a value.
+ */
 export function table(id, headings, empty, read, decorate = () => {}) {
   const body = make('tbody');
   const whole = make(

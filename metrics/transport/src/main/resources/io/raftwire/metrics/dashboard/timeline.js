@@ -1,5 +1,6 @@
 // Copyright 2026 The Raftwire Authors. SPDX-License-Identifier: Apache-2.0
-// Describes what happened: the events in the members' reports, and the changes of this member's meters.
+// Describes what happened: the events in the members' reports, and the changes of this member's
+// meters.
 
 import {compareIds} from './cluster.js';
 import {bytes, capitalize, count, seconds} from './format.js';
@@ -22,7 +23,9 @@ const NODE_EVENTS = {
 
 const repeated = times => (times > 1 ? ` (${count(times)} times)` : '');
 
-/** Returns the {time, text, tone} events, newest first. The times are wall times in milliseconds. */
+/**
+ * Returns the {time, text, tone} events, newest first. The times are wall times in milliseconds.
+ */
 export function events(view) {
   return [...reported(view), ...changes(view)]
     .sort((a, b) => b.time - a.time)
@@ -30,7 +33,10 @@ export function events(view) {
     .map(event => ({...event, text: capitalize(event.text)}));
 }
 
-/** TimelineEvent.java describes the events. Several members may report the same election or snapshot, which is listed once. */
+/**
+ * TimelineEvent.java describes the events. Several members may report the same election or
+ * snapshot, which is listed once.
+ */
 function reported({cluster, nameOf, isHost}) {
   const all = cluster.events().sort((a, b) => a.time - b.time);
   const near = (name, {time}) =>
@@ -139,8 +145,9 @@ function reported({cluster, nameOf, isHost}) {
 }
 
 /**
- * Joins the reports of one change of the links. Maps the first event of each change to {name, time},
- * with the `member` that all others have lost or regained, or with the `ends` of a single link.
+ * Joins the reports of one change of the links. Maps the first event of each change to {name,
+ * time}, with the `member` that all others have lost or regained, or with the `ends` of a single
+ * link.
  */
 function linkChanges(all, cluster) {
   const open = new Set(
@@ -169,7 +176,8 @@ function linkChanges(all, cluster) {
           ...witnesses.map(one => one.reporter),
         ]);
         others.delete(member);
-        // A member that was dead has no events of its own. A witness that has restarted has lost its.
+        // A member that was dead has no events of its own. A witness that has restarted has lost
+        // its.
         const needed = own.length ? others.size : Math.floor(others.size / 2) + 1;
         return witnesses.length >= Math.max(2, needed) && {member, joined: [...witnesses, ...own]};
       })

@@ -6,7 +6,7 @@
 
 import {CHANNELS, CLASSES} from './glossary.js';
 import {add} from './meters.js';
-import {POLLING, RECEIVED, SAVED, SENT, SERVICE} from './names.js';
+import {NON_PEERS, POLLING, RECEIVED, SAVED, SENT, SERVICE} from './names.js';
 
 export const recorded = line => line.values.some(value => value !== null);
 
@@ -19,20 +19,29 @@ export function rateLine(meters, name, filter) {
   return {values, now: meters.current(values)};
 }
 
-/** Returns one line per peer, or else per channel that has carried bytes. `read` returns its values. */
+/**
+ * Returns one line per peer, or else per channel that has carried bytes. `read` returns its values.
+ */
 export function split(view, read) {
   const {meters} = view;
   const used = channel => meters.now(SENT, {channel}) + meters.now(RECEIVED, {channel}) > 0;
+  // The callers that are no peers have often sent a few bytes, long ago.
+  const isShown = ({filter}) =>
+    !NON_PEERS[filter.peer] ||
+    meters.rates(RECEIVED, {...filter, ...SERVICE}).some(rate => rate > 0);
   const lines =
     view.split === 'peer'
-      ? view.links.map(({label, color, filter}) => ({label, color, filter}))
+      ? view.links.filter(isShown).map(({label, color, filter}) => ({label, color, filter}))
       : [...CHANNELS]
           .map(([channel, title], color) => ({label: channel, title, color, filter: {channel}}))
           .filter(({label}) => label !== POLLING && used(label));
   return lines.map(line => ({...line, ...read(line.filter)})).filter(recorded);
 }
 
-/** Returns {values, now} of the meter SENT or RECEIVED, for all links or one, and all channels or one. */
+/**
+ * Returns {values, now} of the meter SENT or RECEIVED, for all links or one, and all channels or
+ * one.
+ */
 export function wireRates(view, wire, {channel, ...link} = {}) {
   const {meters} = view;
   if (channel === POLLING) return rateLine(meters, wire, {...link, channel});
@@ -81,8 +90,8 @@ function total({times}, lines) {
 }
 
 /**
- * Takes a link's current figure from the reports, and also its samples while it is slow. The sender's
- * counters then show the bursts in which its buffers fill, and not what the link carries.
+ * Takes a link's current figure from the reports, and also its samples while it is slow. The
+ * sender's counters then show the bursts in which its buffers fill, and not what the link carries.
  */
 function delivered(view, wire, link, counted, pick) {
   const {meters, cluster} = view;
@@ -96,7 +105,9 @@ function delivered(view, wire, link, counted, pick) {
   return {values, now: flow?.channels ? pick(flow) : meters.current(values)};
 }
 
-/** Returns a link's rates for each class, which add up to those on the wire unless it compresses. */
+/**
+ * Returns a link's rates for each class, which add up to those on the wire unless it compresses.
+ */
 function classRates(view, wire, link) {
   const {meters} = view;
   const compressed = compresses(view);

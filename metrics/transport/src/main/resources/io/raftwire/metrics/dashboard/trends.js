@@ -10,7 +10,8 @@ const MESSAGE_CLASSES = [...CLASSES.keys()].filter(
 );
 // More than the framing and the keepalives of an idle stream between two reports.
 const MIN_LOAD_BYTES = 4096;
-// A healthy follower under load always lacks some entries, but none that were committed this long ago.
+// A healthy follower under load always lacks some entries, but none that were committed this long
+// ago.
 const MAX_DELAY_MILLIS = 2500;
 const GROWTH_SAMPLES = 4;
 

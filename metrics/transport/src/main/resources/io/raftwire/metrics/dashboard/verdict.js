@@ -80,12 +80,10 @@ class Diagnosis {
   problems() {
     const voters = this.#cluster.voters();
     const isReplica = !this.#view.isHost && this.#own.condition !== undefined;
-    if (this.#own.cluster === '0' || (isReplica && !voters.length && !this.#leader)) {
-      const waits = ['no leader', 'starting'].includes(this.#own.condition) || this.#view.isHost;
-      const state = waits
-        ? 'waits for a cluster to be founded, or to be added to one'
-        : `is not ready: ${this.#own.condition}`;
-      this.#add('unfounded', `${this.#subject([this.#own.id])} ${state}`);
+    // A joining member learns of the others from its first snapshot.
+    const isAlone = isReplica && !voters.length && !this.#cluster.snapshots().length;
+    if (this.#own.cluster === '0' || isAlone) {
+      this.#add('unfounded', this.#withoutCluster());
     } else if (this.#cluster.isIsolated()) {
       const others = this.#ids.length > 2 ? 'the others are' : 'the other is';
       this.#add(
@@ -115,6 +113,16 @@ class Diagnosis {
     const counted = `${good} of ${plural(this.#ids.length, this.#noun)} ${state}`;
     if (this.#own.stopped?.count === 0) return `${counted}, and every group has a quorum`;
     return this.#leader ? `${counted}, and ${this.#names([this.#leader])} leads` : counted;
+  }
+
+  #withoutCluster() {
+    const {id, condition, gauges} = this.#own;
+    const subject = this.#subject([id]);
+    if (!this.#view.isHost && !['no leader', ...TRANSIENT].includes(condition))
+      return this.#notReady(id);
+    // After a restart, a member has a term before it has read the members from its log.
+    const isStarting = condition === 'starting' || gauges['node.term'] > 0;
+    return `${subject} ${isStarting ? 'is starting' : 'waits for a cluster to be founded, or to be added to one'}`;
   }
 
   #checkAvailability(voters) {
@@ -291,7 +299,9 @@ class Diagnosis {
       this.#add('leaderless', `${this.#subject([leaderless])} has groups without a leader`);
   }
 
-  /** Adds what only this process's meters show, such as a fault of another source in its registry. */
+  /**
+   * Adds what only this process's meters show, such as a fault of another source in its registry.
+   */
   #checkMeters() {
     if (this.#found.length) return;
     const {all} = this.#view;

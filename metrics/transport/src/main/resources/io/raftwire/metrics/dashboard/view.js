@@ -3,14 +3,13 @@
 
 import {compareIds} from './cluster.js';
 import {Meters} from './meters.js';
-import {RECEIVED, SENT} from './names.js';
+import {NON_PEERS, RECEIVED, SENT} from './names.js';
 
 const {compare} = new Intl.Collator('en', {numeric: true});
 
 const SILENT_SECONDS = 3;
-const NON_PEERS = {unknown: 'others', clients: 'clients'};
 
-// The number of the grey in dashboard.css, and of the color before it.
+// The last two colors of dashboard.css, which are grey.
 const NON_PEER_COLORS = {unknown: 9, clients: 8};
 
 export function viewOf(data, cluster, settings, extension) {
@@ -39,7 +38,8 @@ export function viewOf(data, cluster, settings, extension) {
 
   function stateOf(filter) {
     const {peer} = filter;
-    // Only a leader and its followers must respond to each other. A follower ignores a candidate while it has a leader.
+    // Only a leader and its followers must respond to each other. A follower ignores a candidate
+    // while it has a leader.
     const expected = leader && [local, peer].includes(leader);
     // A member that has never sent a message has no time of last contact.
     const silent =

@@ -45,7 +45,7 @@ class RaftwireDashboardTest {
 
   @Test
   void everyFileThatThePageNamesIsServedWithThePolicy() {
-    Pattern reference = Pattern.compile("(?:from '\\./|href=\"|src=\"|@import \")([\\w.]+)");
+    Pattern reference = Pattern.compile("(?:from '\\./|href=\"|src=\"|@import \")([\\w.-]+)");
     for (String file : PageContent.FILES) {
       Response response = respond(file + "?any=query");
       assertThat(response.status()).as(file).isEqualTo(200);

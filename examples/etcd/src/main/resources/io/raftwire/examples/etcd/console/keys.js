@@ -1,5 +1,6 @@
 // Copyright 2026 The Raftwire Authors. SPDX-License-Identifier: Apache-2.0
-// The key browser: keys by prefix, and the selected key's value. A key is a string with one character per byte.
+// The key browser: keys by prefix, and the selected key's value. A key is a string with one
+// character per byte.
 
 import {post, user} from './api.js';
 import {by, make, rows, set} from './dashboard/dom.js';
