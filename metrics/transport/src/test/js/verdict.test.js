@@ -95,7 +95,7 @@ after(
   'no quorum',
   {size: 5},
   fixture => [3, 4, 5].forEach(id => fixture.kill(id)),
-  'bad: The cluster has no quorum: members 3, 4 and 5 are down',
+  'bad: Member 1 reaches no quorum: members 3, 4 and 5 are down or cut off',
 );
 
 after(
@@ -277,6 +277,12 @@ test('a steady load with jitter and short pauses stays healthy', () => {
     leader.links[3].state = second % 20 < 3 ? 'saturated' : 'connected';
     if (second % 20 === 2) fixture.event(1, 'saturated', 3, {count: 3});
     fixture.count(1, 3, {'send.heartbeat': 50, 'receive.heartbeat': 50});
+    // With TLS, the responses to appends are mostly framing.
+    fixture.count(1, 3, {
+      received: 64_000,
+      'receive.wire.message': 64_000,
+      'receive.append': 12_000,
+    });
   });
   deepEqual(lines, [HEALTHY]);
 });

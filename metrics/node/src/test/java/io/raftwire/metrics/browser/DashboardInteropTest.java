@@ -166,7 +166,8 @@ class DashboardInteropTest {
 
     dashboard.close();
     assertThat(page.locator("#live")).hasText("no connection");
-    assertThat(page.locator("#verdict")).hasText("The cluster's state is unknown: this page's member does not respond");
+    assertThat(page.locator("#verdict"))
+        .hasText("The cluster's state is unknown: this page's member does not respond");
     assertThat(page.locator("#notice")).containsText("The data is from");
     dashboard(registry).serve(address.getPort());
     assertThat(page.locator("#live")).hasText("live");
@@ -220,7 +221,8 @@ class DashboardInteropTest {
     assertThat(page.locator("#timeline")).containsText("The link between 2 and 3 was cut");
     assertThat(page.locator("#timeline")).containsText("The link between 3 and 4 was cut");
     assertThat(page.locator("#timeline")).containsText("Member 5 became unreachable");
-    assertThat(page.locator("#verdict")).hasText("Member 5 is down; 4 of 5 members are connected (and 3 more problems)");
+    assertThat(page.locator("#verdict"))
+        .hasText("Member 5 is down; 4 of 5 members are connected (and 3 more problems)");
     assertThat(page.locator("#timeline")).containsText("Member 2: the link to 4 was saturated for");
     assertThat(cell(page, 2, 4)).containsText("mostly bulk");
     page.screenshot(new Page.ScreenshotOptions().setPath(Path.of("target", "four-faults.png")));
@@ -557,7 +559,8 @@ class DashboardInteropTest {
 
     assertThat(page.locator("#groups strong")).hasText("12");
     assertThat(page.locator("#leaderless strong")).hasText("0");
-    assertThat(page.locator("#verdict")).hasText("3 of 3 hosts are ready, and every group has a quorum");
+    assertThat(page.locator("#verdict"))
+        .hasText("3 of 3 hosts are ready, and every group has a quorum");
     assertThat(page.locator("#timeline"))
         .containsText(Pattern.compile("Election: host [23] became the leader of a group"));
     assertThat(page.locator("#busiest-send tbody th").first()).hasText("7");
@@ -623,7 +626,8 @@ class DashboardInteropTest {
     String missed = Long.toString(group.status().commitIndex() - before);
     assertThat(lags).hasText(new String[] {"0", "0", "0", missed, "–"});
     assertThat(page.locator("#stopped")).hasText("1 group stopped without a quorum: 2");
-    assertThat(page.locator("#verdict")).containsText("1 group has no quorum: hosts 4 and 5 are down");
+    assertThat(page.locator("#verdict"))
+        .containsText("1 group has no quorum: hosts 4 and 5 are down");
     assertThat(page.locator("#at-risk"))
         .hasText("One more failure would stop 1 group: 3 (for example that of host 1)");
     assertThat(page.locator("#timeline")).containsText("No quorum in 1 of the groups");
@@ -842,8 +846,6 @@ class DashboardInteropTest {
         }\
         """;
     assertThat(page.evaluate(repeatedNames)).isEqualTo("aab");
-
-    
   }
 
   @Test

@@ -4,12 +4,15 @@
 import {CHANNELS, CLASSES} from './glossary.js';
 
 const RATE_MILLIS = 5500;
-const MESSAGE_CHANNELS = ['msgapp', 'message', 'pipeline'];
+const STREAMS = ['msgapp', 'message'];
+const MESSAGE_CHANNELS = [...STREAMS, 'pipeline'];
 const MESSAGE_CLASSES = [...CLASSES.keys()].filter(
   name => !['snapshot', 'overhead'].includes(name),
 );
 // More than the framing and the keepalives of an idle stream between two reports.
 const MIN_LOAD_BYTES = 4096;
+// Framing and TLS multiply the size of a stream's smallest messages, but by less than this.
+const MAX_FRAMING_FACTOR = 20;
 // A healthy follower under load always lacks some entries, but none that were committed this long
 // ago.
 const MAX_DELAY_MILLIS = 2500;
@@ -76,8 +79,8 @@ export function flowOf(reports, peer, direction, {sender, role}) {
 function unfinishedChannels(samples, direction) {
   return samples.slice(1).flatMap((sample, i) => {
     const gain = name => increase(samples[i], sample, `${direction}.${name}`);
-    const threshold = Math.max(MIN_LOAD_BYTES, 4 * sum(MESSAGE_CLASSES.map(gain)));
-    return MESSAGE_CHANNELS.find(channel => gain(`wire.${channel}`) > threshold) ?? [];
+    const threshold = Math.max(MIN_LOAD_BYTES, MAX_FRAMING_FACTOR * sum(MESSAGE_CLASSES.map(gain)));
+    return STREAMS.find(channel => gain(`wire.${channel}`) > threshold) ?? [];
   });
 }
 

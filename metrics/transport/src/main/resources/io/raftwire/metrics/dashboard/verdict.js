@@ -127,7 +127,9 @@ class Diagnosis {
 
   #checkAvailability(voters) {
     const down = this.#down;
-    const areDown = `${this.#subject(down)} ${down.length === 1 ? 'is' : 'are'} down`;
+    // A minority cannot know whether the others have failed, or go on without it.
+    const isMinority = 2 * down.length > this.#ids.length;
+    const areDown = `${this.#subject(down)} ${down.length === 1 ? 'is' : 'are'} down${isMinority ? ' or cut off' : ''}`;
     const because = down.length ? `: ${areDown}` : '';
     const up = voters.filter(id => !down.includes(id));
     const stopped = this.#own.stopped?.count;
@@ -136,7 +138,7 @@ class Diagnosis {
     if (stopped > 0) {
       this.#add('noQuorum', `${plural(stopped, 'group has', 'groups have')} no quorum${because}`);
     } else if (voters.length && 2 * up.length <= voters.length) {
-      this.#add('noQuorum', `the cluster has no quorum${because}`);
+      this.#add('noQuorum', `${this.#subject([this.#own.id])} reaches no quorum${because}`);
     } else if (voters.length && !this.#leader && 2 * unknown.length <= voters.length) {
       const sick = this.#cluster.reports.find(
         ({condition}) => ![undefined, 'ready', 'no leader'].includes(condition),

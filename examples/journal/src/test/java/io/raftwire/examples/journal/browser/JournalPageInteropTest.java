@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.assertions.LocatorAssertions.IsInViewportOptions;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import io.raftwire.examples.journal.Members;
@@ -21,11 +22,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.IntFunction;
-import com.microsoft.playwright.assertions.LocatorAssertions.IsInViewportOptions;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -234,7 +234,8 @@ class JournalPageInteropTest {
               List<String> roles = page.locator("#members tbody td:nth-child(4)").allTextContents();
               assertThat(roles).containsOnlyOnce("leader");
               leader.set(roles.indexOf("leader") + 1);
-              assertThat(page.locator("#verdict").textContent()).matches(pattern.apply(leader.get()));
+              assertThat(page.locator("#verdict").textContent())
+                  .matches(pattern.apply(leader.get()));
             });
     return leader.get();
   }

@@ -50,9 +50,10 @@ import reactor.core.publisher.Mono;
  * The time is in milliseconds of a monotonic clock, and the byte counts are totals without the
  * reports themselves. An unknown value is absent. A link drops messages during an injected
  * partition. A link between hosts that carries no messages has {@code "blocked": true}. A link has
- * the message bytes of each direction and class, the bytes on the wire of each channel, and the number of messages that were dropped for a harmful reason. The snapshots are those in transit, with a size of
- * -1 if it is unknown. The events are those of the last hour, and at most 40 of each {@link
- * TimelineEvent.Kind}.
+ * the message bytes of each direction and class, the bytes on the wire of each channel, and the
+ * number of messages that were dropped for a harmful reason. The snapshots are those in transit,
+ * with a size of -1 if it is unknown. The events are those of the last hour, and at most 40 of each
+ * {@link TimelineEvent.Kind}.
  *
  * <p>A host also names its {@code cluster}, because clusters of hosts may share the transport's id.
  * Its {@code stopped} and {@code atRisk} have the {@code count} and the {@code first} ids of such
@@ -82,7 +83,8 @@ public final class Reports {
           "host.busiest.bytes.per.second");
 
   // As in the alert RaftwireMessagesDropped.
-  private static final Set<String> HARMLESS_DROPS = Set.of("superseded", "removed", "unknown-group");
+  private static final Set<String> HARMLESS_DROPS =
+      Set.of("superseded", "removed", "unknown-group");
 
   private record Received(String report, long time) {}
 
@@ -294,13 +296,19 @@ public final class Reports {
     Map<String, Object> describe() {
       Map<String, Object> json = link.describe();
       json.put("urls", urls.get());
-      json.put("dropped", Registries.leaves(registry).mapToLong(this::harmfulDrops).max().orElse(0));
+      json.put(
+          "dropped", Registries.leaves(registry).mapToLong(this::harmfulDrops).max().orElse(0));
       return json;
     }
 
     private long harmfulDrops(MeterRegistry source) {
-      return source.find(PREFIX + "dropped.messages").tags("local", local.toString(), "peer", link.peer).counters().stream()
-          .filter(counter -> !HARMLESS_DROPS.contains(String.valueOf(counter.getId().getTag("reason"))))
+      return source
+          .find(PREFIX + "dropped.messages")
+          .tags("local", local.toString(), "peer", link.peer)
+          .counters()
+          .stream()
+          .filter(
+              counter -> !HARMLESS_DROPS.contains(String.valueOf(counter.getId().getTag("reason"))))
           .mapToLong(counter -> (long) counter.count())
           .sum();
     }
