@@ -77,7 +77,7 @@ export function clusterSection() {
           matrix(),
           only(
             view => view.split === 'class',
-            note('totals', 'Each link lists the totals of its largest classes.'),
+            note('totals', 'Each link lists the largest totals that its receiver has counted.'),
           ),
         ),
       ),

@@ -210,8 +210,9 @@ class JournalPageInteropTest {
       assertThat(later.locator("#timeline")).containsText(lost);
       assertThat(later.locator("#timeline")).containsText(leader + " is reachable again");
       later.getByText("By class").click();
-      assertThat(cell(later, follower, leader))
-          .containsText(Pattern.compile("proposal [\\d.]+\\s[KM]iB"));
+      // The totals are those of the receiver, so they outlast the restart of the sender.
+      assertThat(cell(later, leader, follower))
+          .containsText(Pattern.compile("append [\\d.]+\\s[KM]iB"));
       assertThat(later.evaluate("document.documentElement.scrollWidth")).isEqualTo(width);
       screenshot(later, "afterwards-" + width);
       later.close();
