@@ -150,6 +150,7 @@ final class RaftwirePeerRecorder implements PeerRecorder {
       DropReason reason,
       long messages,
       long bytes) {
+    link.dropped(reason, messages);
     count(RaftwireMeter.DROPPED_MESSAGES, messages, messageClass.label(), reason.label());
     count(RaftwireMeter.DROPPED_BYTES, bytes, reason.label());
   }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.metrics.internal.report;
 
+import io.raftwire.DropReason;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerRecorder.Direction;
@@ -9,9 +10,11 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -30,6 +33,10 @@ public final class Link {
   // Covers two of the peer's probes, with the default settings.
   private static final long CONTACT_LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  // As in the alert RaftwireMessagesDropped.
+  private static final Set<DropReason> HARMLESS_DROPS =
+      Set.of(DropReason.SUPERSEDED, DropReason.REMOVED, DropReason.UNKNOWN_GROUP);
+
   final String peer;
   private final Consumer<TimelineEvent> events;
   private final LongSupplier nanoTime;
@@ -40,6 +47,8 @@ public final class Link {
   private final Map<Direction, LinkTraffic> traffic =
       new EnumMap<>(
           Map.of(Direction.SEND, new LinkTraffic(), Direction.RECEIVE, new LinkTraffic()));
+
+  private final LongAdder dropped = new LongAdder();
 
   // Guarded by this.
   private long sent;
@@ -91,6 +100,13 @@ public final class Link {
   public void snapshotEnded(Direction direction, long bytes, boolean failed) {
     traffic(direction).snapshotEnded(bytes, failed);
     events.accept(TimelineEvent.snapshot(peer, direction, bytes, failed));
+  }
+
+  /** Counts dropped messages, unless their reason is harmless. */
+  public void dropped(DropReason reason, long messages) {
+    if (!HARMLESS_DROPS.contains(reason)) {
+      dropped.add(messages);
+    }
   }
 
   /** Adds to the bytes that compression has saved. */
@@ -184,6 +200,7 @@ public final class Link {
     checkStalls();
     Map<String, Object> json = figures();
     traffic.forEach((direction, one) -> one.describe(direction.label() + ".", json));
+    json.put("dropped", dropped.sum());
     json.put("dropsSent", partitioned.test(Direction.SEND));
     json.put("dropsReceived", partitioned.test(Direction.RECEIVE));
     return json;

@@ -82,10 +82,6 @@ public final class Reports {
           "host.busiest.group",
           "host.busiest.bytes.per.second");
 
-  // As in the alert RaftwireMessagesDropped.
-  private static final Set<String> HARMLESS_DROPS =
-      Set.of("superseded", "removed", "unknown-group");
-
   private record Received(String report, long time) {}
 
   private final MeterRegistry registry;
@@ -296,21 +292,7 @@ public final class Reports {
     Map<String, Object> describe() {
       Map<String, Object> json = link.describe();
       json.put("urls", urls.get());
-      json.put(
-          "dropped", Registries.leaves(registry).mapToLong(this::harmfulDrops).max().orElse(0));
       return json;
-    }
-
-    private long harmfulDrops(MeterRegistry source) {
-      return source
-          .find(PREFIX + "dropped.messages")
-          .tags("local", local.toString(), "peer", link.peer)
-          .counters()
-          .stream()
-          .filter(
-              counter -> !HARMLESS_DROPS.contains(String.valueOf(counter.getId().getTag("reason"))))
-          .mapToLong(counter -> (long) counter.count())
-          .sum();
     }
 
     void refresh() {
