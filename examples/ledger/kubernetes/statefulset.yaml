@@ -17,6 +17,11 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: ledger
+      # Prometheus must scrape each pod: through the service, it would mix the members' meters.
+      annotations:
+        prometheus.io/scrape: "true"
+        prometheus.io/path: /actuator/prometheus
+        prometheus.io/port: "8080"
     spec:
       automountServiceAccountToken: false
       # Spring would read variables such as LEDGER_PORT as properties.

@@ -113,8 +113,20 @@ final class RollingUpdate {
       assertThat(balances.remove("bank")).isEqualTo(-acknowledged.size());
       assertThat(balances.keySet()).as("the accounts on %s", pod.name).isEqualTo(acknowledged);
       assertThat(balances.values()).as("the balances on %s", pod.name).containsOnly(1L);
+      assertThat(scrape(pod))
+          .as("the meters of %s", pod.name)
+          .contains("raftwire_sent_bytes_total{", "raftwire_node_ready ");
     }
     log(PASSED);
+  }
+
+  /** Requests the meters where the pod's annotations direct Prometheus. */
+  private String scrape(Pod pod) throws IOException, InterruptedException {
+    Map<String, String> annotations =
+        manifests.statefulSet().getSpec().getTemplate().getMetadata().getAnnotations();
+    assertThat(annotations).containsEntry("prometheus.io/scrape", "true");
+    int metricsPort = Integer.parseInt(annotations.get("prometheus.io/port"));
+    return send(() -> pod, to -> to.request(metricsPort, annotations.get("prometheus.io/path")));
   }
 
   /** Runs the Job's command outside of a pod until it succeeds. No pod is ready before that. */
