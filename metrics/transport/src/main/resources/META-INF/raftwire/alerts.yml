@@ -3,6 +3,7 @@
 #
 # Prometheus alert rules for the meters of MeterNames.RAFTWIRE, MemberMeter, NodeMeter and HostMeter.
 # The annotation "runbook" is a path in Raftwire's repository.
+# A summary names both ends of a link by id. The label "instance" has the address of the member "local".
 groups:
   - name: raftwire
     rules:
@@ -12,52 +13,55 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has no connection to peer {{ $labels.peer }}"
+          summary: "Member {{ $labels.local }} has no connection to {{ $labels.peer }}"
           description: "No stream is open and no request succeeds. The cluster has no leader if a majority of its members cannot reach each other. For the cause, see raftwire_peer_disconnects_total by reason, or the log."
           runbook: "core/node/OPERATIONS.md#raftwirepeerinactive"
       - alert: RaftwirePeerFlapping
-        expr: sum by (job, instance, peer, channel, direction) (increase(raftwire_opened_streams_total[5m])) > 10
+        expr: sum by (job, instance, local, peer, channel, direction) (increase(raftwire_opened_streams_total[5m])) > 10
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "The {{ $labels.channel }} stream ({{ $labels.direction }}) between {{ $labels.instance }} and peer {{ $labels.peer }} keeps reconnecting"
+          summary: "The {{ $labels.channel }} stream ({{ $labels.direction }}) between {{ $labels.local }} and {{ $labels.peer }} keeps reconnecting"
           description: "{{ $value | humanize }} reconnects in 5 minutes. For the cause, see raftwire_closed_streams_total by reason."
           runbook: "core/node/OPERATIONS.md#raftwirepeerflapping"
+      # Only for drops that continue. A single burst, as at a peer's restart, shows only in the dashboard.
       - alert: RaftwireMessagesDropped
-        expr: sum by (job, instance, peer, channel, class, reason) (rate(raftwire_dropped_messages_total{reason!~"superseded|removed|unknown-group"}[1m])) > 0
+        expr: sum by (job, instance, local, peer, class, reason) (rate(raftwire_dropped_messages_total{reason!~"superseded|removed|unknown-group"}[1m])) > 0
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} is dropping {{ $labels.class }} messages for peer {{ $labels.peer }} ({{ $labels.reason }})"
-          description: "{{ $value | humanize }} per second on {{ $labels.channel }}. Raft retransmits, but commit latency increases."
+          summary: "Member {{ $labels.local }} is dropping {{ $labels.class }} messages for {{ $labels.peer }} ({{ $labels.reason }})"
+          description: "{{ $value | humanize }} per second. Raft retransmits, but commit latency increases."
           runbook: "core/node/OPERATIONS.md#raftwiremessagesdropped"
+      # The thresholds of this alert and the next are bounds of buckets. A value between two bounds is a guess.
       - alert: RaftwireQueueSlow
-        expr: histogram_quantile(0.99, sum by (job, instance, peer, channel, le) (rate(raftwire_queue_time_seconds_bucket[1m]))) > 0.5
+        expr: histogram_quantile(0.99, sum by (job, instance, local, peer, channel, le) (rate(raftwire_queue_time_seconds_bucket[1m]))) > 0.5
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "Messages from {{ $labels.instance }} to peer {{ $labels.peer }} are queued for {{ $value | humanizeDuration }} on {{ $labels.channel }}"
+          summary: "Messages from {{ $labels.local }} to {{ $labels.peer }} are queued for more than 500 ms on {{ $labels.channel }}"
           description: "The peer or the network cannot keep up with the send rate. Delayed heartbeats can trigger an election."
           runbook: "core/node/OPERATIONS.md#raftwirequeueslow"
       - alert: RaftwireRoundTripSlow
-        expr: histogram_quantile(0.99, sum by (job, instance, peer, channel, le) (rate(raftwire_probe_rtt_seconds_bucket[5m]))) > 0.15
+        expr: histogram_quantile(0.99, sum by (job, instance, local, peer, channel, le) (rate(raftwire_probe_rtt_seconds_bucket[5m]))) > 0.15
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "The round-trip time from {{ $labels.instance }} to peer {{ $labels.peer }} is {{ $value | humanizeDuration }}"
+          summary: "The round-trip time from {{ $labels.local }} to {{ $labels.peer }} exceeds 150 ms"
           description: "99th percentile over 5 minutes, on the connections of the {{ $labels.channel }} channel."
           runbook: "core/node/OPERATIONS.md#raftwireroundtripslow"
+      # Only for failures that continue, since a peer's restart fails a probe too.
       - alert: RaftwireProbesFailing
-        expr: sum by (job, instance, peer, channel) (rate(raftwire_probe_failures_total[2m])) > 0
+        expr: sum by (job, instance, local, peer, channel) (rate(raftwire_probe_failures_total[2m])) > 0
         for: 2m
         labels:
           severity: info
         annotations:
-          summary: "Probes from {{ $labels.instance }} to peer {{ $labels.peer }} are failing"
+          summary: "Probes from {{ $labels.local }} to {{ $labels.peer }} are failing"
           description: "On the connections of the {{ $labels.channel }} channel."
           runbook: "core/node/OPERATIONS.md#raftwireprobesfailing"
       - alert: RaftwireClocksDiffer
@@ -66,15 +70,16 @@ groups:
         labels:
           severity: info
         annotations:
-          summary: "The clocks of {{ $labels.instance }} and peer {{ $labels.peer }} differ by {{ $value | humanizeDuration }}"
+          summary: "The clocks of {{ $labels.local }} and {{ $labels.peer }} differ by {{ $value | humanizeDuration }}"
           description: "Raft does not depend on synchronized clocks, but leases, log timestamps and certificate validation may."
           runbook: "core/node/OPERATIONS.md#raftwireclocksdiffer"
+      # From the second failure on. Without round, the extrapolation of a single failure would exceed 1.
       - alert: RaftwireSnapshotsFailing
-        expr: sum by (job, instance, peer, direction, reason) (increase(raftwire_snapshot_failures_total[10m])) > 1
+        expr: round(sum by (job, instance, local, peer, direction, reason) (increase(raftwire_snapshot_failures_total[10m]))) > 1
         labels:
           severity: warning
         annotations:
-          summary: "Snapshot transfers between {{ $labels.instance }} and peer {{ $labels.peer }} are failing ({{ $labels.direction }}, {{ $labels.reason }})"
+          summary: "Snapshot transfers between {{ $labels.local }} and {{ $labels.peer }} are failing ({{ $labels.direction }}, {{ $labels.reason }})"
           description: "{{ $value | humanize }} failures in 10 minutes. A member that needs a snapshot cannot catch up until a transfer succeeds."
           runbook: "core/node/OPERATIONS.md#raftwiresnapshotsfailing"
       - alert: RaftwireInboundStalled
@@ -95,6 +100,7 @@ groups:
           summary: "Certificate {{ $labels.certificate }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           description: "TLS handshakes with peers fail once it has expired."
           runbook: "core/node/OPERATIONS.md#raftwirecertificateexpires"
+      # A failed reload is repeated. A single failure, as while the files are being replaced, raises no alert.
       - alert: RaftwireCertificateReloadFailing
         expr: increase(raftwire_certificate_reloads_total{outcome="failure"}[10m]) > 0
         for: 15m
@@ -158,14 +164,15 @@ groups:
           summary: "{{ $labels.instance }} has not been ready for {{ $value | humanizeDuration }}"
           description: "It has no contact with a leader that has a quorum, its state machine lags or hangs, or it does not vote yet or any more; raftwire-admin status names the reason. For a host, see raftwire_host_unready_groups."
           runbook: "core/node/OPERATIONS.md#raftwirenotready"
+      # A node or driver reports the lag of each member. A host reports only that of its slowest follower.
       - alert: RaftwireFollowerLagging
-        expr: raftwire_node_follower_lag_entries > 10000
+        expr: (raftwire_member_lag_entries unless on (job, instance, peer) raftwire_member_local == 1) > 10000 or (raftwire_node_follower_lag_entries unless on (job, instance) raftwire_member_local) > 10000
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "A follower of {{ $labels.instance }} lags by {{ $value | humanize }} entries"
-          description: "The follower is down or cannot keep up. clusterStatus() names it."
+          summary: "{{ if $labels.peer }}Member {{ $labels.peer }}, led by {{ $labels.local }},{{ else }}A follower of {{ $labels.instance }}{{ end }} lags by {{ $value | humanize }} entries"
+          description: "The follower is down or cannot keep up. For a host, raftwire-admin groups shows the lag of each group."
           runbook: "core/node/OPERATIONS.md#raftwirefollowerlagging"
       - alert: RaftwireLogLarge
         expr: raftwire_node_log_size_bytes > 1.5 * raftwire_node_log_limit_bytes
@@ -211,6 +218,7 @@ groups:
           summary: "{{ $labels.instance }} has had no snapshot for {{ $value | humanizeDuration }}"
           description: "A snapshot has failed within the last hour, and the log grows until one succeeds. The log names the cause."
           runbook: "core/node/OPERATIONS.md#raftwiresnapshotoverdue"
+      # Only for drops that continue. The memory budget is meant to shed a single burst.
       - alert: RaftwireAppendsDropped
         expr: rate(raftwire_node_events_total{event="append_dropped"}[1m]) > 0
         for: 5m
