@@ -63,6 +63,11 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.projectreactor</groupId>
+      <artifactId>reactor-test</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- A real tracer. The tests also show that tracing does not need context-propagation. -->
     <dependency>
       <groupId>io.micrometer</groupId>

@@ -96,9 +96,9 @@ class GrafanaInteropTest {
       dashboard.expandAllExcept(Dashboard.NODE, Dashboard.GROUPS, Dashboard.CLIENT_PORT);
       underLoad(
           () -> {
-            // No snapshot was sent, and the journal has neither PooledBufferMetrics nor TLS.
+            // The journal has neither PooledBufferMetrics nor TLS.
             assertThat(dashboard.panelsWithoutData())
-                .isSubsetOf("Snapshot duration", "Buffer memory", "Certificate expiry");
+                .isSubsetOf("Buffer memory", "Certificate expiry");
             assertThat(dashboard.nonZeroPanels())
                 .contains("Bytes sent by peer", "Commit and apply rate", "Ready", "Stage duration");
           });

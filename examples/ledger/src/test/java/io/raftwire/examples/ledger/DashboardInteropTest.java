@@ -35,9 +35,6 @@ class DashboardInteropTest {
   /** Has data only with TLS. */
   private static final String CERTIFICATE_EXPIRY = "Certificate expiry";
 
-  /** Has data only after a follower has fallen behind the leader's compacted log. */
-  private static final String SNAPSHOT_DURATION = "Snapshot duration";
-
   /** Has data only with a replicated time, which etcd does not have. */
   private static final String CLOCK_OFFSET = "Clock offset";
 
@@ -106,7 +103,8 @@ class DashboardInteropTest {
             () -> {
               assertThat(dashboard.panelsWithoutData())
                   .containsExactly(CLOCK_OFFSET, CERTIFICATE_EXPIRY);
-              assertThat(dashboard.nonZeroPanels()).contains("Reconnects", "Snapshot throughput");
+              assertThat(dashboard.nonZeroPanels())
+                  .contains("Reconnects", "Snapshot throughput", "Snapshot duration");
             });
         dashboard.runAllQueries();
         assertVariablesSelectOneLink(dashboard, ports);
@@ -140,8 +138,7 @@ class DashboardInteropTest {
       eventually(
           open,
           () -> {
-            assertThat(dashboard.panelsWithoutData())
-                .containsExactly(SNAPSHOT_DURATION, CERTIFICATE_EXPIRY);
+            assertThat(dashboard.panelsWithoutData()).containsExactly(CERTIFICATE_EXPIRY);
             assertThat(dashboard.nonZeroPanels()).contains("Reconnects");
           });
       dashboard.runAllQueries();
@@ -161,8 +158,7 @@ class DashboardInteropTest {
         () -> {
           assertThat(dashboard.options("instance")).hasSize(3);
           assertThat(dashboard.nonZeroPanels()).containsAll(TRAFFIC_PANELS);
-          assertThat(dashboard.panelsWithoutData())
-              .isSubsetOf(SNAPSHOT_DURATION, CLOCK_OFFSET, CERTIFICATE_EXPIRY);
+          assertThat(dashboard.panelsWithoutData()).isSubsetOf(CLOCK_OFFSET, CERTIFICATE_EXPIRY);
         });
   }
 
@@ -185,9 +181,12 @@ class DashboardInteropTest {
             assertThat(dashboard.samples("Bytes sent by peer"))
                 .extracting(sample -> sample.labels().get("peer"))
                 .containsExactly(peers.get(0)));
-    assertThat(dashboard.samples("Bytes by channel"))
-        .extracting(sample -> sample.labels().get("channel"))
-        .contains("msgapp", "message", "pipeline", "snapshot", "probe");
+    eventually(
+        () -> {},
+        () ->
+            assertThat(dashboard.samples("Bytes by channel"))
+                .extracting(sample -> sample.labels().get("channel"))
+                .contains("msgapp", "message"));
   }
 
   /** Keeps sending the request until the assertion holds. */

@@ -10,12 +10,15 @@ import io.raftwire.metrics.MicrometerRecorder;
 import io.raftwire.metrics.node.Prometheus.Sample;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -32,6 +35,9 @@ public final class Dashboard {
 
   private static final Pattern LABEL_VALUES = Pattern.compile("label_values\\((.+), (\\w+)\\)");
 
+  /** Marks a query that is meant to be empty at times, when another one of its panel is not. */
+  private static final Pattern CONDITIONAL = Pattern.compile(" > 0| == 0| unless ");
+
   private final Prometheus prometheus;
   private final List<JsonNode> allPanels = new ArrayList<>();
   private final Map<String, List<String>> panels = new LinkedHashMap<>();
@@ -42,11 +48,7 @@ public final class Dashboard {
   /** Loads the dashboard for a job, with "All" selected in every other variable. */
   public Dashboard(Prometheus prometheus, String job) throws IOException {
     this.prometheus = prometheus;
-    JsonNode dashboard;
-    try (InputStream json =
-        MicrometerRecorder.class.getResourceAsStream("/META-INF/raftwire/grafana-dashboard.json")) {
-      dashboard = new ObjectMapper().readTree(json);
-    }
+    JsonNode dashboard = new ObjectMapper().readTree(resource("grafana-dashboard.json"));
     add(dashboard.at("/panels"));
     assertThat(panels).isNotEmpty();
     allPanels.addAll(dashboard.findParents("targets"));
@@ -59,6 +61,26 @@ public final class Dashboard {
     selection.put("job", job);
     // Four times the default scrape interval of a Grafana data source.
     selection.put("__rate_interval", "1m");
+  }
+
+  /** Returns one of the files that the jar has for Grafana and Prometheus. */
+  static String resource(String name) throws IOException {
+    try (InputStream in =
+        MicrometerRecorder.class.getResourceAsStream("/META-INF/raftwire/" + name)) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  /** Returns the titles of the panels that are not in a collapsed row. */
+  static Set<String> openPanels() throws IOException {
+    Set<String> titles = new HashSet<>();
+    for (JsonNode panel :
+        new ObjectMapper().readTree(resource("grafana-dashboard.json")).at("/panels")) {
+      if (panel.has("targets")) {
+        titles.add(panel.at("/title").asText());
+      }
+    }
+    return titles;
   }
 
   private void add(JsonNode list) {
@@ -133,11 +155,15 @@ public final class Dashboard {
     return samples;
   }
 
-  /** Returns the titles of the panels in which at least one query has no data. */
+  /** Returns the titles of the panels that are empty, or have an empty unconditional query. */
   public List<String> panelsWithoutData() {
-    return panels.keySet().stream()
-        .filter(title -> panels.get(title).stream().anyMatch(query -> run(query).isEmpty()))
-        .toList();
+    return panels.keySet().stream().filter(this::lacksData).toList();
+  }
+
+  private boolean lacksData(String title) {
+    return samples(title).isEmpty()
+        || panels.get(title).stream()
+            .anyMatch(query -> !CONDITIONAL.matcher(query).find() && run(query).isEmpty());
   }
 
   /** Returns the titles of the panels that show a value other than zero. */

@@ -118,6 +118,29 @@ class GrafanaDashboardTest {
     }
   }
 
+  @Test
+  void aLegendWithTwoEndsNamesBothById() {
+    assertThat(dashboard.findParents("legendFormat"))
+        .filteredOn(target -> target.get("legendFormat").asText().contains("{{peer}}"))
+        .isNotEmpty()
+        .allSatisfy(
+            target -> {
+              assertThat(target.get("legendFormat").asText())
+                  .contains("{{local}}")
+                  .doesNotContain("{{instance}}");
+              assertThat(target.get("expr").asText())
+                  .doesNotContainPattern("sum by \\((?!instance, local, peer)");
+            });
+  }
+
+  @Test
+  void thePanelsByClassAreStacked() {
+    for (String title : List.of("Bytes sent by class", "Bytes received by class")) {
+      assertThat(chart(title).at("/fieldConfig/defaults/custom/stacking/mode").asText())
+          .isEqualTo("normal");
+    }
+  }
+
   private JsonNode chart(String title) {
     return charts.stream()
         .filter(chart -> chart.get("title").asText().equals(title))
@@ -152,10 +175,13 @@ class GrafanaDashboardTest {
   void everyPanelHasAUnitThatFitsItsQueries() {
     for (JsonNode chart : charts) {
       assertThat(chart.get("targets")).isNotEmpty();
-      for (String query : chart.get("targets").findValuesAsText("expr")) {
-        assertThat(chart.at("/fieldConfig/defaults/unit").asText())
-            .as("the unit of %s", chart.get("title"))
-            .isIn(units(query));
+      for (JsonNode target : chart.get("targets")) {
+        // The line "none" is always 0, and the series that name a member are always 1.
+        if (!target.get("legendFormat").asText().equals("none")) {
+          assertThat(chart.at("/fieldConfig/defaults/unit").asText())
+              .as("the unit of %s", chart.get("title"))
+              .isIn(units(target.get("expr").asText().replaceAll("group by \\(.*?}\\)", "")));
+        }
       }
     }
   }

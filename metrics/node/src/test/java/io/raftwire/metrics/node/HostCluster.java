@@ -88,8 +88,7 @@ final class HostCluster {
   }
 
   void assertPanelsOfNodesAndTransports() {
-    assertThat(dashboard.panelsWithoutData())
-        .containsExactly("Snapshot duration", "Certificate expiry");
+    assertThat(dashboard.panelsWithoutData()).containsExactly("Certificate expiry");
     dashboard.runAllQueries();
     assertThat(dashboard.samples("Peer active")).hasSize(6).allMatch(peer -> peer.value() == 1);
     assertThat(dashboard.nonZeroPanels())

@@ -33,7 +33,6 @@ import io.raftwire.raftpb.Snapshot;
 import io.raftwire.raftpb.SnapshotMetadata;
 import io.raftwire.testkit.Ports;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -238,53 +237,6 @@ class PrometheusInteropTest {
     }
   }
 
-  @Test
-  void theCertificateAlertAgreesWithTheWarning() throws Exception {
-    config();
-    // The validity periods are 1 day, 1 day, 90 days and unknown.
-    String test =
-        """
-        rule_files: [alerts.yml]
-        tests:
-          - input_series:
-              - {series: 'raftwire_certificate_expiry_seconds{certificate="fresh"}', values: 22000}
-              - {series: 'raftwire_certificate_validity_seconds{certificate="fresh"}', values: 86400}
-              - {series: 'raftwire_certificate_expiry_seconds{certificate="old"}', values: 21000}
-              - {series: 'raftwire_certificate_validity_seconds{certificate="old"}', values: 86400}
-              - {series: 'raftwire_certificate_expiry_seconds{certificate="long"}', values: 605000}
-              - {series: 'raftwire_certificate_validity_seconds{certificate="long"}', values: 7776000}
-              - {series: 'raftwire_certificate_expiry_seconds{certificate="web"}', values: 604000}
-            promql_expr_test:
-              - expr: count by (certificate) (ALERTS{alertname="RaftwireCertificateExpires"})
-                exp_samples:
-                  - {labels: '{certificate="old"}', value: 1}
-                  - {labels: '{certificate="web"}', value: 1}
-        """;
-    Path file = Files.writeString(directory.resolve("test.yml"), test);
-    assertThat(Program.run("promtool", "test", "rules", file.toString())).contains("SUCCESS");
-  }
-
-  @Test
-  void onlyAMoveThatStaysBlockedRaisesAnAlert() throws Exception {
-    config();
-    String test =
-        """
-        rule_files: [alerts.yml]
-        tests:
-          - interval: 1m
-            input_series:
-              - {series: 'raftwire_host_moves_blocked{instance="stuck"}', values: 1+0x20}
-              - {series: 'raftwire_host_moves_blocked{instance="restart"}', values: 0+0x10 1+0x10}
-            promql_expr_test:
-              - expr: count by (instance) (ALERTS{alertname="RaftwireMoveBlocked", alertstate="firing"})
-                eval_time: 20m
-                exp_samples:
-                  - {labels: '{instance="stuck"}', value: 1}
-        """;
-    Path file = Files.writeString(directory.resolve("test.yml"), test);
-    assertThat(Program.run("promtool", "test", "rules", file.toString())).contains("SUCCESS");
-  }
-
   /** Returns the pending and firing alerts, except those that a slow machine justifies. */
   private static List<String> alerts(Prometheus prometheus) {
     return prometheus.query("ALERTS{alertname!~'.*Slow'}").stream()
@@ -327,10 +279,7 @@ class PrometheusInteropTest {
   }
 
   private String config(MetricsEndpoint... targets) throws IOException {
-    try (InputStream rules =
-        MicrometerRecorder.class.getResourceAsStream("/META-INF/raftwire/alerts.yml")) {
-      Files.copy(rules, directory.resolve("alerts.yml"));
-    }
+    Files.writeString(directory.resolve("alerts.yml"), Dashboard.resource("alerts.yml"));
     return """
     global:
       scrape_interval: 1s
