@@ -18,6 +18,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import com.google.protobuf.ByteString;
 import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.MockClock;
+import io.micrometer.core.instrument.search.RequiredSearch;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -85,7 +86,6 @@ class PanelsAndAlertsInteropTest {
   private static final MemberId ONE = MemberId.of(1);
   private static final MemberId TWO = MemberId.of(2);
   private static final MemberId THREE = MemberId.of(3);
-  private static final List<String> INSTANCES = List.of("a", "b", "c");
   private static final String LINK = " instance=a local=1 peer=2";
 
   // No link times out and no election starts by itself, however busy the machine is.
@@ -146,8 +146,14 @@ class PanelsAndAlertsInteropTest {
 
   private void bytes() throws Exception {
     Scrapes scrapes = scrapes();
-    List<RaftHttpTransport> pair = connectedPair(scrapes, registry(Clock.SYSTEM));
-    scrapes.isHealthy("Follower lag", "Leader changes", "Commit and apply rate", "Node events", "Round-trip time");
+    List<PrometheusMeterRegistry> registries = registries(scrapes, 2, Clock.SYSTEM);
+    List<RaftHttpTransport> pair = connectedPair(scrapes, registries);
+    scrapes.isHealthy(
+        "Follower lag",
+        "Leader changes",
+        "Commit and apply rate",
+        "Node events",
+        "Round-trip time");
     scrapes.shows("Leader", 1, Map.of("1 at a", -1, "2 at b", -1));
     scrapes.shows("Peer active", 1, Map.of("1 → 2", 1, "2 → 1", 1));
     scrapes.shows("Drops by class and reason", TOTAL, Map.of("none", 0));
@@ -157,6 +163,9 @@ class PanelsAndAlertsInteropTest {
     pair.get(1).inbound().take(600).blockLast(WAIT);
     pair.get(1).inbound().subscribe();
     sendSnapshot(pair.get(0)).block(WAIT);
+    // The sender counts a message after its write, so possibly after the receiver has it.
+    RequiredSearch sent = registries.get(0).get("raftwire.sent.messages").tag("class", "bulk");
+    eventually(() -> assertThat(sent.counters()).anyMatch(c -> c.count() == 600));
     scrapes.scrape().selectPeers("1|2");
 
     Map<String, Integer> classes =
@@ -170,15 +179,15 @@ class PanelsAndAlertsInteropTest {
   /** Member 2 consumes nothing, so the lane to it fills up. */
   private void drops() throws Exception {
     Scrapes scrapes = scrapes();
-    PrometheusMeterRegistry receiver = registry(Clock.SYSTEM);
-    RaftHttpTransport one = connectedPair(scrapes, receiver).get(0);
+    List<PrometheusMeterRegistry> registries = registries(scrapes, 2, Clock.SYSTEM);
+    RaftHttpTransport one = connectedPair(scrapes, registries).get(0);
 
     long dropped = burst(one);
     assertThat(dropped).isPositive();
     scrapes.scrape().shows("Drops by class and reason", TOTAL, Map.of("1 → 2 bulk full", dropped));
     scrapes.hold(ofMinutes(3)).neverFired("RaftwireMessagesDropped");
 
-    awaitSample(receiver, "raftwire_inbound_stalled 1.0");
+    awaitSample(registries.get(1), "raftwire_inbound_stalled 1.0");
     scrapes.repeat(6, () -> burst(one));
     scrapes.fires(
         "RaftwireMessagesDropped",
@@ -192,7 +201,7 @@ class PanelsAndAlertsInteropTest {
 
   private void stoppedPeer() throws Exception {
     Scrapes scrapes = scrapes();
-    List<RaftHttpTransport> pair = connectedPair(scrapes, registry(Clock.SYSTEM));
+    List<RaftHttpTransport> pair = connectedPair(scrapes, registries(scrapes, 2, Clock.SYSTEM));
 
     pair.get(1).stop().block(WAIT);
     eventually(() -> assertThat(pair.get(0).peer(TWO).activeSince()).isEmpty());
@@ -212,9 +221,8 @@ class PanelsAndAlertsInteropTest {
   }
 
   /** The first scrape precedes the start, so that it checks the zeros of the first requests. */
-  private List<RaftHttpTransport> connectedPair(Scrapes scrapes, PrometheusMeterRegistry second)
-      throws IOException {
-    List<PrometheusMeterRegistry> registries = List.of(registry(Clock.SYSTEM), second);
+  private List<RaftHttpTransport> connectedPair(
+      Scrapes scrapes, List<PrometheusMeterRegistry> registries) throws IOException {
     List<RaftHttpTransport> pair = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
       RaftHttpTransport transport =
@@ -228,7 +236,6 @@ class PanelsAndAlertsInteropTest {
                   .build());
       transport.addPeer(MemberId.of(2 - i), PeerUrls.of(urls.get(1 - i)));
       stops.add(transport.stop());
-      scrapes.target(INSTANCES.get(i), registries.get(i));
       pair.add(transport);
     }
     scrapes.scrape();
@@ -270,13 +277,13 @@ class PanelsAndAlertsInteropTest {
   private void nodes() throws Exception {
     Scrapes scrapes = scrapes();
     Path data = newDirectory();
-    List<PrometheusMeterRegistry> registries = registries(scrapes, Clock.SYSTEM);
+    List<PrometheusMeterRegistry> registries = registries(scrapes, 3, Clock.SYSTEM);
     List<RaftNode<String, String, Discard>> nodes =
         IntStream.range(0, 3).mapToObj(i -> node(i, data, registries.get(i))).toList();
     RaftNode<String, String, Discard> leader = nodes.get(0);
     Flux.fromIterable(nodes).flatMap(RaftNode::start).then(leader.found()).block(WAIT);
     leader.propose("").block(WAIT);
-    awaitApplied(registries, leader.status().commitIndex());
+    awaitApplied(registries, leader.status().appliedIndex());
     registries.forEach(registry -> awaitSample(registry, "raftwire_node_ready 1.0"));
     scrapes.scrape().hold(ofMinutes(20)).isHealthy("Round-trip time");
     scrapes.shows("Leader", 1, Map.of("1 at a", 2, "2 at b", 1, "3 at c", 1));
@@ -285,14 +292,14 @@ class PanelsAndAlertsInteropTest {
     nodes.get(2).kill().block(WAIT);
     Flux.range(0, 20).concatMap(i -> leader.propose("")).blockLast(WAIT);
     awaitSample(registries.get(0), "raftwire_node_follower_lag_entries 20.0");
-    awaitApplied(registries.subList(0, 2), leader.status().commitIndex());
+    awaitApplied(registries.subList(0, 2), leader.status().appliedIndex());
     scrapes.scrape().shows("Leader", 1, Map.of("1 at a", 2, "2 at b", 1, "3 at c", 0));
     assertThatThreeLags(scrapes, 20);
 
     PrometheusMeterRegistry restarted = registry(Clock.SYSTEM);
     RaftNode<String, String, Discard> three = node(2, data, restarted);
     three.start().block(WAIT);
-    awaitApplied(List.of(restarted), leader.status().commitIndex());
+    awaitApplied(List.of(restarted), leader.status().appliedIndex());
     scrapes
         .target("c", restarted)
         .scrape()
@@ -305,7 +312,7 @@ class PanelsAndAlertsInteropTest {
     nodes.get(1).propose("").block(WAIT);
     awaitApplied(
         List.of(registries.get(0), registries.get(1), restarted),
-        nodes.get(1).status().commitIndex());
+        nodes.get(1).status().appliedIndex());
     scrapes.scrape().shows("Leader changes", 1, Map.of("a", 1, "b", 1, "c", 1));
   }
 
@@ -331,7 +338,7 @@ class PanelsAndAlertsInteropTest {
     VirtualTimeScheduler time = VirtualTimeScheduler.create();
     Set<Long> isolated = new HashSet<>();
     List<RaftDriver> drivers = new ArrayList<>();
-    for (PrometheusMeterRegistry registry : registries(scrapes, new MockClock())) {
+    for (PrometheusMeterRegistry registry : registries(scrapes, 3, new MockClock())) {
       MemoryStorage storage = new MemoryStorage();
       RaftDriver driver =
           RaftDriver.builder(MemberId.of(drivers.size() + 1), storage)
@@ -354,7 +361,8 @@ class PanelsAndAlertsInteropTest {
     scrapes.scrape().hold(ofMinutes(20)).neverFired(".*");
 
     isolated.add(3L);
-    Flux.range(0, 10_010).flatMap(i -> drivers.get(0).propose(ByteString.copyFromUtf8("x")))
+    Flux.range(0, 10_010)
+        .flatMap(i -> drivers.get(0).propose(ByteString.copyFromUtf8("x")))
         .subscribe();
     time.advanceTimeBy(ofSeconds(5));
     assertThatThreeLags(scrapes.scrape(), 10_010);
@@ -386,7 +394,7 @@ class PanelsAndAlertsInteropTest {
 
   private void hostLag() throws Exception {
     Scrapes scrapes = scrapes();
-    List<PrometheusMeterRegistry> registries = registries(scrapes, Clock.SYSTEM);
+    List<PrometheusMeterRegistry> registries = registries(scrapes, 3, Clock.SYSTEM);
     List<RaftHost<String, String, Discard>> hosts = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       hosts.add(
@@ -409,14 +417,15 @@ class PanelsAndAlertsInteropTest {
     RaftNode<String, String, Discard> group =
         first.createGroup(3).retryWhen(AFTER_PAUSE).then(first.startGroup(3)).block(WAIT);
     group.propose("").block(WAIT);
+    awaitSample(registries.get(0), "raftwire_node_follower_lag_entries 0.0");
     for (PrometheusMeterRegistry registry : registries) {
       awaitSample(registry, "raftwire_node_ready 1.0");
       awaitSample(registry, "raftwire_host_at_risk_groups 0.0");
     }
-    awaitSample(registries.get(0), "raftwire_node_follower_lag_entries 0.0");
     scrapes.scrape().hold(ofMinutes(20)).isHealthy("Round-trip time");
     scrapes.shows("Leader", 1, Map.of("1 at a", 2, "2 at b", 1, "3 at c", 1));
 
+    awaitSample(registries.get(0), "raftwire_node_follower_lag_entries 0.0");
     hosts.get(2).kill().block(WAIT);
     Flux.range(0, 20).concatMap(i -> group.propose("")).blockLast(WAIT);
     awaitSample(registries.get(0), "raftwire_node_follower_lag_entries 20.0");
@@ -462,7 +471,9 @@ class PanelsAndAlertsInteropTest {
 
   // ---- driven recorders, for faults that take hours or that a test cannot cause -----------------
 
-  /** The real recorder of host 1, with one group and the peer 2. Its gauges are at their thresholds. */
+  /**
+   * The real recorder of host 1, with one group and the peer 2. Its gauges are at their thresholds.
+   */
   private static final class Driven {
     final MockClock clock = new MockClock();
     final PrometheusMeterRegistry registry = registry(clock);
@@ -482,8 +493,7 @@ class PanelsAndAlertsInteropTest {
 
     void status(RaftRole role, Optional<MemberId> leader, NodeStatus.Condition condition) {
       group.status(
-          new NodeStatus(
-              role, leader, 1, 1, 1, condition, leader.isPresent(), Members.NONE));
+          new NodeStatus(role, leader, 1, 1, 1, condition, leader.isPresent(), Members.NONE));
     }
 
     void leaderlessFor(Duration time) {
@@ -664,9 +674,9 @@ class PanelsAndAlertsInteropTest {
     return new PrometheusMeterRegistry(PrometheusConfig.DEFAULT, new PrometheusRegistry(), clock);
   }
 
-  private static List<PrometheusMeterRegistry> registries(Scrapes scrapes, Clock clock) {
+  private static List<PrometheusMeterRegistry> registries(Scrapes scrapes, int count, Clock clock) {
     List<PrometheusMeterRegistry> registries = new ArrayList<>();
-    for (String instance : INSTANCES) {
+    for (String instance : List.of("a", "b", "c").subList(0, count)) {
       PrometheusMeterRegistry registry = registry(clock);
       scrapes.target(instance, registry);
       registries.add(registry);
