@@ -215,6 +215,42 @@ after(
 );
 
 after(
+  'groups without a leader are worse than a warning',
+  {kind: 'host'},
+  fixture => {
+    fixture.reports[1].atRisk.count = 2;
+    fixture.reports[2].gauges['host.leaderless.groups'] = 1;
+    fixture.reports[2].gauges['host.unready.groups'] = 1;
+  },
+  'bad: Host 2 has groups without a leader (and 1 more problem)',
+);
+
+after(
+  'replicas that stay unready on a ready host',
+  {kind: 'host'},
+  fixture => (fixture.reports[2].gauges['host.unready.groups'] = 1),
+  'warn: Host 2 has replicas that are not ready',
+);
+
+after(
+  'the member that is short of disk space, and not those that refuse commands because of it',
+  {leader: 3},
+  fixture =>
+    [9e9, 8e9, 1e6].forEach((free, i) => {
+      fixture.reports[i + 1].condition = 'short of disk space';
+      fixture.reports[i + 1].gauges['node.disk.free'] = free;
+    }),
+  'bad: Member 3 is not ready: short of disk space',
+);
+
+after(
+  'a ready member that reports no members does not wait for a cluster',
+  {local: 2},
+  fixture => (fixture.reports[2].gauges = {}),
+  HEALTHY,
+);
+
+after(
   'a fault of another source in the registry',
   {kind: 'transport'},
   fixture => {
@@ -260,6 +296,18 @@ test('a member whose lag keeps growing is not ready', () => {
   equal(memberRows(fixture.view())[2].cells[1], 'falling behind');
 });
 
+test('a member that applies too slowly is not ready, although its log is complete', () => {
+  const fixture = new Fixture();
+  const report = Object.assign(fixture.reports[2], {applied: 0});
+  const step = applied => () => {
+    report.committed += 100;
+    report.applied += applied;
+  };
+  deepEqual(fixture.run(10, step(40)), [HEALTHY, 'warn: Member 2 is lagging']);
+  report.applied = report.committed - 150;
+  deepEqual(fixture.run(10, step(100)), [HEALTHY]);
+});
+
 test('the lag of a host may keep growing too', () => {
   const fixture = new Fixture({kind: 'host'});
   equal(
@@ -296,11 +344,18 @@ test("a peer's report can neither flood the line nor break it", () => {
     {links: {1: {state: '<b>'}}},
     {lags: {1: {}}},
     {gauges: null},
+    {applied: {}},
   ]) {
     const other = new Fixture();
     Object.assign(other.reports[2], more);
     match(other.settled(), /^unknown: The state of member 2 is unknown/);
   }
+});
+
+test("a peer's malformed event is ignored", () => {
+  const fixture = new Fixture();
+  fixture.event(2, 'cut', 3, {time: {valueOf: 1, toString: 1}});
+  equal(fixture.settled(), HEALTHY);
 });
 
 test('only the leader of the latest term leads and has the lags', () => {

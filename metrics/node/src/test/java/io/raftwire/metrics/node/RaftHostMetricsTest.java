@@ -286,6 +286,7 @@ class RaftHostMetricsTest {
     assertThat(registry.scrape())
         .contains("raftwire_node_ready 0.0", "raftwire_host_unready_groups 1.0")
         .contains("raftwire_node_follower_lag_entries 4.0");
+    assertThat(Reports.of(registry).report(MemberId.of(1))).contains("\"host.unready.groups\":1");
 
     host.groupStopped(1);
     two.followerLag(0);

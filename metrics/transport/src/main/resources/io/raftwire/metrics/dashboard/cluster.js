@@ -2,7 +2,7 @@
 // cluster.json is a list of {id, age, arrival, report}; the first is this member's. Reports.java
 // describes a report.
 
-import {flowOf, lagTrend, rateOf} from './trends.js';
+import {appliesLate, flowOf, lagTrend, rateOf} from './trends.js';
 
 const FRESH_MILLIS = 4000;
 // A report arrives once a second, so an older one is from before its member's link was cut.
@@ -14,7 +14,8 @@ const SATURATED_CHECKS = 6;
 // A sender whose buffers take a burst waits for nothing for a while.
 const SATURATED_PAUSE_MILLIS = 5000;
 const SILENT_MILLIS = 3500;
-const LEADERLESS_REPORTS = 5;
+// An election or a restart of a group needs fewer reports than this.
+const LASTING_REPORTS = 5;
 const MAX_CONDITION_CHARS = 80;
 const MAX_LINKS = 128;
 const MAX_EVENTS = 240;
@@ -67,11 +68,11 @@ export class Cluster {
   #noteEvents(report, arrival) {
     const known = this.#events.get(report.id) ?? new Map();
     for (const {name, peer, time, until, count, amount} of listOf(report.events, MAX_EVENTS)) {
-      const age = report.time - time;
+      const age = Number.isSafeInteger(time) ? report.time - time : NaN;
       if (
         !matches(name, /^[a-z-]{1,32}$/) ||
         !matches(peer, /^([0-9a-f]{0,16}|unknown)$/) ||
-        ![time, until].every(Number.isSafeInteger) ||
+        !Number.isSafeInteger(until) ||
         ![count, amount].every(isCount) ||
         !(age >= 0 && age < arrival)
       )
@@ -157,9 +158,8 @@ export class Cluster {
             .slice(0, MAX_CONDITION_CHARS);
     }
     const leaders = this.report(id).lags ? this.reports : [this.#leader()].filter(Boolean);
-    return (
-      leaders.map(leader => lagTrend(this.#recent.get(leader.id), id)).find(Boolean) ?? reported
-    );
+    const trend = leaders.map(leader => lagTrend(this.#recent.get(leader.id), id)).find(Boolean);
+    return trend ?? (appliesLate(this.#recent.get(id)) ? 'lagging' : reported);
   }
 
   #members() {
@@ -315,13 +315,10 @@ export class Cluster {
     );
   }
 
-  /** Returns whether a host has had groups without a leader for longer than an election takes. */
-  hasLeaderlessGroups(id) {
-    const reports = this.report(id) ? this.#recent.get(id).slice(-LEADERLESS_REPORTS) : [];
-    return (
-      reports.filter(({gauges}) => gauges['host.leaderless.groups'] > 0).length ===
-      LEADERLESS_REPORTS
-    );
+  /** Returns whether a member's gauge has been above 0 for several seconds. */
+  staysPositive(id, gauge) {
+    const reports = this.report(id) ? this.#recent.get(id).slice(-LASTING_REPORTS) : [];
+    return reports.filter(({gauges}) => gauges[gauge] > 0).length === LASTING_REPORTS;
   }
 
   /**
@@ -393,6 +390,7 @@ function parse(text) {
     const texts = [
       report.condition ?? '',
       report.committed ?? 0,
+      report.applied ?? 0,
       ...[report.stopped, report.atRisk].flatMap(groups =>
         groups ? [groups.count, ...groups.first.slice(), ...(groups.failures ?? []).slice()] : [],
       ),

@@ -84,6 +84,13 @@ function unfinishedChannels(samples, direction) {
   });
 }
 
+/** Returns whether a member has not yet applied what it knew to be committed some seconds ago. */
+export function appliesLate(reports) {
+  const last = reports.at(-1);
+  const earlier = reports.findLast(({time}) => last.time - time >= MAX_DELAY_MILLIS);
+  return last.applied < earlier?.committed;
+}
+
 /** Returns 'falling behind', 'lagging' or undefined for a member, from the reports of a leader. */
 export function lagTrend(reports, id) {
   const lagIn = report => report.lags?.[id] ?? report.gauges[`member.lag/${id}`];

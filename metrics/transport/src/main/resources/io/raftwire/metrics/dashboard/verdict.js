@@ -36,6 +36,7 @@ const WITHOUT_DATA = {
 };
 
 const MAX_NAMES = 4;
+const NO_SPACE = 'short of disk space';
 
 const english = new Intl.ListFormat('en-GB');
 
@@ -79,9 +80,9 @@ class Diagnosis {
   /** Returns the {kind, text} problems, the worst first. */
   problems() {
     const voters = this.#cluster.voters();
-    const isReplica = !this.#view.isHost && this.#own.condition !== undefined;
+    const isWaiting = !this.#view.isHost && ![undefined, 'ready'].includes(this.#own.condition);
     // A joining member learns of the others from its first snapshot.
-    const isAlone = isReplica && !voters.length && !this.#cluster.snapshots().length;
+    const isAlone = isWaiting && !voters.length && !this.#cluster.snapshots().length;
     if (this.#own.cluster === '0' || isAlone) {
       this.#add('unfounded', this.#withoutCluster());
     } else if (this.#cluster.isIsolated()) {
@@ -163,6 +164,8 @@ class Diagnosis {
       );
     }
     if (condition === undefined || condition === 'ready' || this.#explained.has(id)) return;
+    // The other members have this condition too if their leader is short of space.
+    if (condition === NO_SPACE && id !== this.#shortestOfSpace()) return;
     const snapshot = cluster.snapshots().find(({to}) => to === id);
     if (condition === 'no leader') {
       if (this.#has('noQuorum') || this.#has('noLeader')) return;
@@ -178,6 +181,12 @@ class Diagnosis {
           (condition.endsWith('no leader') ? this.#cause(id).replace(':', ';') : ''),
       );
     }
+  }
+
+  #shortestOfSpace() {
+    return this.#cluster.reports
+      .filter(({condition}) => condition === NO_SPACE)
+      .sort((a, b) => a.gauges['node.disk.free'] - b.gauges['node.disk.free'])[0].id;
   }
 
   #notReady(id) {
@@ -293,12 +302,16 @@ class Diagnosis {
     const blocked = moves?.first?.find(({obstacle}) => obstacle);
     if (blocked)
       this.#add('move', `a replica of group ${blocked.group} cannot move: ${blocked.obstacle}`);
-    // Without another problem, since each of those can leave a group without a leader.
-    const leaderless = this.#found.length
-      ? undefined
-      : this.#ids.find(id => this.#cluster.hasLeaderlessGroups(id));
-    if (leaderless)
+    // Each severe problem can leave a group without a leader, and so would be counted twice.
+    if (this.#found.some(({kind}) => TONES[kind] === 'bad')) return;
+    const [leaderless, unready] = ['host.leaderless.groups', 'host.unready.groups'].map(gauge =>
+      this.#ids.find(id => this.#cluster.staysPositive(id, gauge)),
+    );
+    if (leaderless) {
       this.#add('leaderless', `${this.#subject([leaderless])} has groups without a leader`);
+    } else if (unready && !this.#has('lag') && !this.#has('snapshot')) {
+      this.#add('lag', `${this.#subject([unready])} has replicas that are not ready`);
+    }
   }
 
   /**

@@ -211,6 +211,7 @@ class RaftDriverMetricsTest {
 
     assertThat(one.value(MemberMeter.STAGE_ACTIVE, "stage", stage)).isEqualTo(20);
     assertThat(one.value(MemberMeter.APPLIED)).isEqualTo(4);
+    assertThat(one.report().path("applied").asLong()).isEqualTo(4);
     assertThat(one.value(MemberMeter.COMMITTED))
         .isEqualTo((double) one.status().commit())
         .isGreaterThan(4);

@@ -66,6 +66,7 @@ public final class MemberGauges implements AutoCloseable {
     own.gauge(MemberMeter.COMMITTED, () -> state.committed());
     own.gauge(MemberMeter.APPLIED, () -> state.applied());
     reports.detail("committed", () -> state.committed());
+    reports.detail("applied", () -> state.applied());
   }
 
   private @Nullable MemberId leader() {
@@ -132,6 +133,7 @@ public final class MemberGauges implements AutoCloseable {
   @Override
   public synchronized void close() {
     reports.removeDetail("committed");
+    reports.removeDetail("applied");
     own.close();
     members.values().forEach(MeterSet::close);
   }

@@ -35,7 +35,7 @@ import reactor.core.publisher.Mono;
  * Thread-safe. A report looks like this:
  *
  * <pre>
- * {"id": "1", "time": 81234, "condition": "ready", "committed": 1200,
+ * {"id": "1", "time": 81234, "condition": "ready", "committed": 1200, "applied": 1190,
  *  "gauges": {"member.lag/2": 5.0, "node.disk.free": 1.0E10},
  *  "links": {"2": {"urls": "http://b:2380", "state": "connected", "rtt": 0.0004,
  *                  "sent": 9000, "received": 4000, "saved": 0,
@@ -78,6 +78,7 @@ public final class Reports {
           "host.groups",
           "host.leaders",
           "host.leaderless.groups",
+          "host.unready.groups",
           "host.failed.groups",
           "host.busiest.group",
           "host.busiest.bytes.per.second");
