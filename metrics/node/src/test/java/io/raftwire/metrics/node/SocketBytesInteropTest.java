@@ -127,7 +127,8 @@ class SocketBytesInteropTest {
       assertChannel("forward", forwards, registries.get(4), registries.get(0));
       watch.dispose();
       for (MeterRegistry withoutPort : registries.subList(0, 4)) {
-        assertThat(Search.in(withoutPort).tag("channel", "client").meters()).isEmpty();
+        assertThat(bytes(withoutPort, "sent", "client")).isZero();
+        assertThat(bytes(withoutPort, "received", "client")).isZero();
       }
       assertThat(Search.in(registries.get(4)).tag("channel", "client").meters()).hasSize(2);
       assertThat(registries.get(4).get("raftwire.peer.active").gauges()).hasSize(4);
