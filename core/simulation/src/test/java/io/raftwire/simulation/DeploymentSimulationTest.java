@@ -18,6 +18,13 @@ class DeploymentSimulationTest {
 
   @Test
   @Tag("long")
+  void aMemberMayBeDialedWithItsOwnId() {
+    // In this seed, a lost volume returns to its machine.
+    Simulation.builtInDeployments().run(1106, 1).assertNoViolations();
+  }
+
+  @Test
+  @Tag("long")
   void deploymentsPassManySeeds() {
     Simulation.builtInDeployments().withThreads(2).run(2, 16).assertNoViolations();
   }

@@ -120,7 +120,10 @@ final class SimulatedTransport extends InProcessTransport implements SimulatedEn
       }
       return false;
     }
-    addRemote(sender.id(), sender.context.urls());
+    // A member with an old volume may dial its own address, and addRemote would refuse its id.
+    if (!sender.id().equals(id())) {
+      addRemote(sender.id(), sender.context.urls());
+    }
     return true;
   }
 
