@@ -59,6 +59,15 @@ public interface PeerRecorder {
   /** Records that the peer became inactive. */
   default void inactive(LinkFailure cause) {}
 
+  /**
+   * Records that a request of this member has failed because one side does not accept the other's
+   * credentials: the secrets or the CAs differ, or only one side has TLS. It is called for each
+   * attempt. Inbound requests are not recorded, since an unauthenticated client could cause that.
+   *
+   * @param url the URL that was dialled
+   */
+  default void authenticationFailed(PeerUrl url) {}
+
   /** Records that a stream was opened. */
   default void streamOpened(PeerChannel channel, Direction direction) {}
 

@@ -21,14 +21,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The SSL contexts for new connections and the requirements for peers' certificates.
  *
- * @param files the source files; empty for user-supplied contexts
+ * @param files the contents of the source files, to detect a change; empty for user-supplied
+ *     contexts
  * @param clientAuth whether connecting peers must present a certificate
  * @param peers verifies peers' certificates; null for user-supplied contexts
  * @param own the certificates that this member presents, and their issuers; empty if they are
  *     unknown
  */
 record Credentials(
-    List<@Nullable PemFile> files,
+    List<? extends @Nullable Object> files,
     @Nullable SslContext server,
     @Nullable SslContext client,
     boolean clientAuth,
