@@ -219,6 +219,7 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
         names.contains(MeterNames.ETCD) ? new EtcdPeerRecorder(meters) : new PeerRecorder() {},
         new RequestObserver(observations, peer),
         link,
+        reports.authenticationFailures(local),
         (urls, remote) -> reports.add(local, link, urls, remote),
         lifecycle);
   }

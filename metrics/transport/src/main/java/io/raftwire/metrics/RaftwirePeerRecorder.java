@@ -7,8 +7,10 @@ import io.raftwire.LinkFailure;
 import io.raftwire.MessageClass;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
+import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.metrics.internal.MeterSet;
+import io.raftwire.metrics.internal.report.AuthenticationFailures;
 import io.raftwire.metrics.internal.report.Link;
 import java.time.Duration;
 import java.util.HashMap;
@@ -37,6 +39,7 @@ final class RaftwirePeerRecorder implements PeerRecorder {
   private final PeerRecorder etcd;
   private final RequestObserver requests;
   private final Link link;
+  private final AuthenticationFailures failures;
   private final BiFunction<Supplier<PeerUrls>, Mono<String>, Disposable> show;
   private final Lifecycle lifecycle;
   private final Disposable.Swap shown = Disposables.swap();
@@ -45,15 +48,18 @@ final class RaftwirePeerRecorder implements PeerRecorder {
   // Guarded by this.
   private boolean active;
   private volatile boolean hasPipeline;
+  private volatile @Nullable Supplier<PeerUrls> urls;
 
   RaftwirePeerRecorder(
       MeterSet meters,
       PeerRecorder etcd,
       RequestObserver requests,
       Link link,
+      AuthenticationFailures failures,
       BiFunction<Supplier<PeerUrls>, Mono<String>, Disposable> show,
       Lifecycle lifecycle) {
     this.link = link;
+    this.failures = failures;
     this.show = show;
     this.meters = meters;
     this.etcd = etcd;
@@ -68,6 +74,7 @@ final class RaftwirePeerRecorder implements PeerRecorder {
 
   @Override
   public void reachableAt(Supplier<PeerUrls> urls, Mono<String> report) {
+    this.urls = urls;
     shown.update(show.apply(urls, report));
   }
 
@@ -202,7 +209,17 @@ final class RaftwirePeerRecorder implements PeerRecorder {
   }
 
   @Override
+  public void authenticationFailed(PeerUrl url) {
+    failures.add(url);
+  }
+
+  @Override
   public void streamOpened(PeerChannel channel, Direction direction) {
+    Supplier<PeerUrls> known = urls;
+    // The receiver of a stream has dialled it.
+    if (direction == Direction.RECEIVE && known != null) {
+      failures.remove(known.get());
+    }
     countStream(channel, direction, 1);
     count(RaftwireMeter.OPENED_STREAMS, 1, channel.label(), direction.label());
   }

@@ -238,6 +238,23 @@ export class Cluster {
     return this.reports.map(report => report.links[id]?.urls).find(Boolean);
   }
 
+  /**
+   * Returns the pairs [member, other] whose requests fail to authenticate. The other is an id, or a
+   * URL at which this member looks for its cluster.
+   * @returns {string[][]}
+   */
+  authenticationFailures() {
+    return this.reports.flatMap(({id, condition, links, authenticationFailures}) => {
+      const peerAt = url =>
+        Object.keys(links).find(peer => String(links[peer].urls).split(',').includes(url));
+      // A ready member needs no other URL, and a peer's text is untrusted.
+      const isSearching = id === this.local && condition !== 'ready';
+      return listOf(authenticationFailures, MAX_LINKS)
+        .filter(url => isSearching || peerAt(url))
+        .map(url => [id, peerAt(url) ?? url]);
+    });
+  }
+
   /** A single report cannot show whether a peer is down or this member is cut off. */
   isDown(id) {
     return (

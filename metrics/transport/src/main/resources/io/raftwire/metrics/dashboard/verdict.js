@@ -10,6 +10,7 @@ import {DROPPED, HARMFUL, SENT} from './names.js';
 
 /** The kinds of problem with their tones, the worst first. */
 const TONES = {
+  credentials: 'bad',
   isolated: 'bad',
   noQuorum: 'bad',
   noLeader: 'bad',
@@ -28,6 +29,8 @@ const TONES = {
   unknown: 'unknown',
 };
 const RANKS = Object.keys(TONES);
+// What a wrong secret leads to. Its sentence ends with that.
+const CONSEQUENCES = ['isolated', 'unfounded', 'noQuorum', 'noLeader'];
 
 const WITHOUT_DATA = {
   connecting: {tone: 'unknown', text: "The cluster's state is unknown: this page is loading"},
@@ -62,6 +65,7 @@ class Diagnosis {
   #ids;
   #down;
   #leader;
+  #mismatches;
   #found = [];
   // The pairs of members whose link a problem has named, and the members that one is about.
   #explained = new Set();
@@ -75,6 +79,10 @@ class Diagnosis {
     this.#ids = view.clusterIds;
     this.#down = this.#ids.filter(id => cluster.isDown(id));
     this.#leader = cluster.leader();
+    this.#mismatches = mismatches(cluster.authenticationFailures());
+    for (const {odd} of this.#mismatches) {
+      this.#ids.forEach(id => this.#explained.add(pair(odd, id)));
+    }
   }
 
   /** Returns the {kind, text} problems, the worst first. */
@@ -87,9 +95,10 @@ class Diagnosis {
       this.#add('unfounded', this.#withoutCluster());
     } else if (this.#cluster.isIsolated()) {
       const others = this.#ids.length > 2 ? 'the others are' : 'the other is';
+      const guess = this.#mismatches.length ? '' : `: it is cut off, or ${others} down`;
       this.#add(
         'isolated',
-        `${this.#subject([this.#own.id])} reaches no other ${this.#noun}: it is cut off, or ${others} down`,
+        `${this.#subject([this.#own.id])} reaches no other ${this.#noun}${guess}`,
       );
     } else {
       this.#checkAvailability(voters);
@@ -100,6 +109,7 @@ class Diagnosis {
       this.#checkMeters();
       this.#checkUnknown();
     }
+    this.#checkCredentials();
     return this.#found.sort((a, b) => RANKS.indexOf(a.kind) - RANKS.indexOf(b.kind));
   }
 
@@ -126,13 +136,27 @@ class Diagnosis {
     return `${subject} ${isStarting ? 'is starting' : 'waits for a cluster to be founded, or to be added to one'}`;
   }
 
+  #checkCredentials() {
+    if (!this.#mismatches.length) return;
+    const consequence = this.#found.find(({kind}) => CONSEQUENCES.includes(kind));
+    this.#found = this.#found.filter(problem => problem !== consequence);
+    for (const {odd, others} of this.#mismatches) {
+      this.#add(
+        'credentials',
+        `${this.#parties([odd])} has another secret or CA than ${this.#parties(others)}, or none; ${consequence?.text ?? this.summary()}`,
+      );
+    }
+  }
+
   #checkAvailability(voters) {
-    const down = this.#down;
+    // A member that refuses a request is running.
+    const refusing = this.#mismatches.flatMap(({odd, others}) => [odd, ...others]);
+    const down = this.#down.filter(id => !refusing.includes(id));
     // A minority cannot know whether the others have failed, or go on without it.
-    const isMinority = 2 * down.length > this.#ids.length;
+    const isMinority = 2 * this.#down.length > this.#ids.length;
     const areDown = `${this.#subject(down)} ${down.length === 1 ? 'is' : 'are'} down${isMinority ? ' or cut off' : ''}`;
     const because = down.length ? `: ${areDown}` : '';
-    const up = voters.filter(id => !down.includes(id));
+    const up = voters.filter(id => !this.#down.includes(id));
     const stopped = this.#own.stopped?.count;
     // The voters without a report may have a leader, unless they are too few.
     const unknown = up.filter(id => this.#cluster.report(id)?.condition === undefined);
@@ -372,8 +396,8 @@ class Diagnosis {
     return this.#found.some(problem => problem.kind === kind);
   }
 
-  #names(ids) {
-    const names = ids.map(this.#view.nameOf);
+  #names(ids, nameOf = this.#view.nameOf) {
+    const names = ids.map(nameOf);
     const shown = MAX_NAMES - 1;
     return english.format(
       names.length > MAX_NAMES
@@ -385,6 +409,32 @@ class Diagnosis {
   #subject(ids) {
     return `${this.#noun}${ids.length === 1 ? '' : 's'} ${this.#names(ids)}`;
   }
+
+  /** Names members by their ids, and those that are no peers yet by their URLs. */
+  #parties(parties) {
+    const ids = this.#ids.filter(id => parties.includes(id));
+    const urls = parties.filter(party => !ids.includes(party));
+    const atUrls = `the ${this.#noun}${urls.length === 1 ? '' : 's'} at ${this.#names(urls, String)}`;
+    return [ids.length && this.#subject(ids), urls.length && atUrls].filter(Boolean).join(' and ');
+  }
+}
+
+/**
+ * Groups the pairs that fail to authenticate. Neither side knows which one is wrong, so the odd one
+ * is the one that fails with the most others.
+ * @param {string[][]} pairs
+ * @returns {{odd: string, others: string[]}[]}
+ */
+function mismatches(pairs) {
+  if (!pairs.length) return [];
+  const othersOf = odd =>
+    [...new Set(pairs.filter(both => both.includes(odd)).flat())].filter(other => other !== odd);
+  // In a tie, the one that was dialled stays first.
+  const [first] = [...new Set(pairs.flatMap(([member, dialled]) => [dialled, member]))]
+    .map(odd => ({odd, others: othersOf(odd)}))
+    .sort((a, b) => b.others.length - a.others.length);
+  const rest = pairs.filter(both => !both.includes(first.odd));
+  return [first, ...mismatches(rest)];
 }
 
 const pair = (one, other) => [one, other].sort().join(' ');

@@ -42,6 +42,7 @@ import reactor.core.publisher.Mono;
  *                  "send.append": 7000, "receive.proposal": 3000,
  *                  "send.wire.msgapp": 7200, "dropped": 0,
  *                  "dropsSent": false, "dropsReceived": false}},
+ *  "authenticationFailures": ["https://c:2380"],
  *  "snapshots": [{"peer": "2", "direction": "send", "progress": 1000, "size": 5000}],
  *  "events": [{"name": "elected", "peer": "2", "time": 70100, "until": 70100,
  *              "count": 1, "amount": 5}]}
@@ -53,7 +54,7 @@ import reactor.core.publisher.Mono;
  * the message bytes of each direction and class, the bytes on the wire of each channel, and the
  * number of messages that were dropped for a harmful reason. The snapshots are those in transit,
  * with a size of -1 if it is unknown. The events are those of the last hour, and at most 40 of each
- * {@link TimelineEvent.Kind}.
+ * {@link TimelineEvent.Kind}. Older members report no {@link AuthenticationFailures}.
  *
  * <p>A host also names its {@code cluster}, because clusters of hosts may share the transport's id.
  * Its {@code stopped} and {@code atRisk} have the {@code count} and the {@code first} ids of such
@@ -89,6 +90,7 @@ public final class Reports {
   private final Map<String, Supplier<?>> details = new ConcurrentHashMap<>();
   private final Set<Peer> peers = ConcurrentHashMap.newKeySet();
   private final Map<MemberId, EventLog> transportEvents = new ConcurrentHashMap<>();
+  private final Map<MemberId, AuthenticationFailures> failures = new ConcurrentHashMap<>();
   // Also those of remotes, since a joining member gets its snapshot from a leader that is no peer
   // yet.
   private final Map<Link, MemberId> allLinks = new ConcurrentHashMap<>();
@@ -138,6 +140,11 @@ public final class Reports {
     return transportEvents.computeIfAbsent(local, id -> new EventLog());
   }
 
+  /** Returns those of a member's requests, to its peers and to any other URL. */
+  public AuthenticationFailures authenticationFailures(MemberId local) {
+    return failures.computeIfAbsent(local, id -> new AuthenticationFailures(this::millis));
+  }
+
   /** Adds a value that no meter has to the report. The supplier may be called on any thread. */
   public void detail(String name, Supplier<?> value) {
     details.put(name, value);
@@ -171,6 +178,7 @@ public final class Reports {
         new TreeMap<>(Map.of("id", local, "time", millis(), "gauges", Map.of(), "links", links));
     List<Map<String, Object>> events = new ArrayList<>(eventsOf(local).describe(millis()));
     report.put("events", events);
+    report.put("authenticationFailures", authenticationFailures(local).describe());
     report.put(
         "snapshots",
         allLinks.entrySet().stream()
