@@ -226,6 +226,17 @@ public interface RaftTransport {
     return Optional.empty();
   }
 
+  /**
+   * Returns what decides which clients the peer port accepts, in a form that the client port of the
+   * same protocol understands. By default, it is empty.
+   *
+   * @hidden
+   */
+  @InternalApi
+  default Optional<Object> peerTrust() {
+    return Optional.empty();
+  }
+
   /** The messages that {@link #deliveries} emits. */
   enum Selection {
     /** The messages of {@link #inbound}: all that no subscriber of {@link #PROPOSALS} takes. */

@@ -17,6 +17,14 @@ import reactor.core.publisher.Mono;
 @FunctionalInterface
 public interface ClientPort {
 
+  /**
+   * A key in the context of the subscriber of {@link #bind}. Its value is the {@code peerTrust()}
+   * of the owner's transport, so that the port can refuse credentials that would also open that.
+   *
+   * @hidden
+   */
+  @InternalApi String PEER_TRUST = "io.raftwire.client.peerTrust";
+
   /** Binds the port. If that fails, nothing stays open. Does not block. */
   @CheckReturnValue
   Mono<Listener> bind(Context context);

@@ -5,6 +5,7 @@ package io.raftwire.multiplex;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.CheckReturnValue;
+import io.raftwire.InternalApi;
 import io.raftwire.LinkFailure;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
@@ -56,6 +57,17 @@ public interface MultiplexTransport {
    */
   @CheckReturnValue
   Mono<Void> stop();
+
+  /**
+   * Returns what decides which clients the peer port accepts, in a form that the client port of the
+   * same protocol understands. By default, it is empty.
+   *
+   * @hidden
+   */
+  @InternalApi
+  default Optional<Object> peerTrust() {
+    return Optional.empty();
+  }
 
   /** Returns the URLs at which other hosts reach this one; empty until they are known. */
   Optional<PeerUrls> advertisedUrls();

@@ -493,4 +493,13 @@ public final class FaultyTransport implements RaftTransport {
   public Optional<Executor> shareEventLoop() {
     return transport.shareEventLoop();
   }
+
+  /**
+   * @hidden
+   */
+  @InternalApi
+  @Override
+  public Optional<Object> peerTrust() {
+    return transport.peerTrust();
+  }
 }

@@ -231,8 +231,9 @@ public final class RaftHttpTransport implements RaftTransport {
    *
    * <p>On such a server the transport still enforces timeouts on bodies and streams, and verifies
    * the client's certificate and socket address as {@link RaftHttpConfig#tls} requires, so the
-   * server must request client certificates. Without TLS, any client that knows the cluster id can
-   * act as a peer.
+   * server must request client certificates, as {@link PeerTls#serverContext} does. Without mutual
+   * TLS, a request gets 401 unless it has arrived at a loopback address or a socket file, or {@link
+   * RaftHttpConfig.Builder#allowUnauthenticated} is set.
    *
    * <p>The transport's limits and meters begin when a request is routed to it, and end with the
    * response. So the following is left to the server:
@@ -451,6 +452,15 @@ public final class RaftHttpTransport implements RaftTransport {
   @Override
   public Optional<Executor> shareEventLoop() {
     return loops.share();
+  }
+
+  /**
+   * @hidden
+   */
+  @InternalApi
+  @Override
+  public Optional<Object> peerTrust() {
+    return Optional.ofNullable(config.tls());
   }
 
   @Override

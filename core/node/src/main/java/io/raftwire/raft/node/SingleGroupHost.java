@@ -117,7 +117,8 @@ final class SingleGroupHost<C, R extends @Nullable Object, S extends StateMachin
             host.openClientPort(
                 PrincipalService.all(host, access),
                 spec.node().recorder().transport(),
-                spec.node().recorder().clients()));
+                spec.node().recorder().clients(),
+                transport::peerTrust));
   }
 
   // The replica has stopped its transport.

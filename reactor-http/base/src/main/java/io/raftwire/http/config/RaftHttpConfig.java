@@ -43,6 +43,7 @@ public final class RaftHttpConfig {
   private final OptionalLong snapshotBytesPerSecond;
   private final int maxConnections;
   private final boolean compression;
+  private final boolean allowUnauthenticated;
 
   private RaftHttpConfig(Builder builder) {
     this.id = builder.id;
@@ -62,6 +63,7 @@ public final class RaftHttpConfig {
     this.snapshotBytesPerSecond = builder.snapshotBytesPerSecond;
     this.maxConnections = builder.maxConnections;
     this.compression = builder.compression;
+    this.allowUnauthenticated = builder.allowUnauthenticated;
   }
 
   /**
@@ -110,6 +112,21 @@ public final class RaftHttpConfig {
   /** Returns the TLS settings for {@code https} URLs, or null. */
   public @Nullable PeerTls tls() {
     return tls;
+  }
+
+  /** Returns whether the network is trusted; see {@link Builder#allowUnauthenticated}. */
+  public boolean allowsUnauthenticated() {
+    return allowUnauthenticated;
+  }
+
+  /**
+   * Returns whether the TLS settings require client certificates.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public boolean hasMutualTls() {
+    return tls != null && tls.isMutual();
   }
 
   /** Returns the store for received snapshot bodies. */
@@ -195,6 +212,7 @@ public final class RaftHttpConfig {
     private OptionalLong snapshotBytesPerSecond = OptionalLong.empty();
     private int maxConnections = 1024;
     private boolean compression;
+    private boolean allowUnauthenticated;
 
     private Builder(MemberId id, ClusterId clusterId) {
       this.id = Objects.requireNonNull(id, "id");
@@ -203,7 +221,8 @@ public final class RaftHttpConfig {
 
     /**
      * Sets the URLs to listen on; port 0 selects an ephemeral port. Without listen URLs, the
-     * transport is reachable only through its routes.
+     * transport is reachable only through its routes. The transport does not start if other
+     * machines could reach a URL's address without mutual {@link #tls}.
      */
     public Builder listenUrls(PeerUrls urls) {
       this.listenUrls = Objects.requireNonNull(urls, "urls");
@@ -216,9 +235,27 @@ public final class RaftHttpConfig {
       return this;
     }
 
-    /** Sets the TLS settings for {@code https} URLs. */
+    /**
+     * Sets the TLS settings for {@code https} URLs, such as {@link PeerTls#fromSecret}. If they
+     * require client certificates, the transport neither listens on nor dials a URL without TLS.
+     */
     public Builder tls(PeerTls tls) {
       this.tls = Objects.requireNonNull(tls, "tls");
+      return this;
+    }
+
+    /**
+     * States that the network admits only members and operators, as a firewall or a service mesh
+     * can. Every client that reaches a port without mutual TLS then has full control of the
+     * cluster. Default: false, so that only loopback addresses and socket files are served without
+     * mutual TLS.
+     *
+     * <p>Together with mutual {@link #tls}, it allows {@code http} URLs beside {@code https} ones,
+     * so that a running cluster can move to TLS member by member. An {@code https} port still
+     * requires certificates.
+     */
+    public Builder allowUnauthenticated(boolean allow) {
+      this.allowUnauthenticated = allow;
       return this;
     }
 
@@ -375,7 +412,9 @@ public final class RaftHttpConfig {
         for (PeerUrl url : listenUrls.urls()) {
           if (url.secure()) {
             throw new IllegalArgumentException(
-                "listen URL: " + url + " (expected: http, or TLS with a server certificate)");
+                "listen URL: "
+                    + url
+                    + " (expected: http, or TLS with a server certificate or a secret)");
           }
         }
       }

@@ -84,12 +84,32 @@ record Credentials(
         : verdict.refusal;
   }
 
+  /** Returns why the other side of an established connection is not trusted, or null if it is. */
+  @Nullable String refusePeer(SSLEngine engine) {
+    if (!engine.getUseClientMode()) {
+      return refuse(engine.getSession());
+    }
+    try {
+      if (peers != null) {
+        // This is the JDK's name for a key exchange that does not depend on the key's type.
+        peers.checkServerTrusted(chain(engine.getSession()), "UNKNOWN");
+      }
+      return null;
+    } catch (SSLPeerUnverifiedException | CertificateException e) {
+      return "the peer's certificate is not trusted: " + e.getMessage();
+    }
+  }
+
+  private static X509Certificate[] chain(SSLSession session) throws SSLPeerUnverifiedException {
+    Certificate[] presented = session.getPeerCertificates();
+    return Arrays.copyOf(presented, presented.length, X509Certificate[].class);
+  }
+
   private Verdict verify(SSLSession session) {
     String refusal = null;
     Instant notAfter = Instant.MAX;
     try {
-      Certificate[] presented = session.getPeerCertificates();
-      X509Certificate[] chain = Arrays.copyOf(presented, presented.length, X509Certificate[].class);
+      X509Certificate[] chain = chain(session);
       notAfter = chain[0].getNotAfter().toInstant();
       if (peers != null) {
         peers.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.tls;
 
+import io.netty.channel.Channel;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.ReferenceCountedOpenSslContext;
 import io.netty.handler.ssl.SslContext;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -44,10 +44,10 @@ import reactor.core.Disposable;
  * config.tls(tls.withHostNameVerification(false));
  * }</pre>
  *
- * <p>With PEM files, new connections use the most recently loaded contents. A started transport
- * reloads the files every {@link #checkInterval()}. A client's certificate is checked again for
- * each further request, and while its exchange or watch at a client port runs. Open streams between
- * peers are not affected.
+ * <p>With a secret file or PEM files, new connections use the most recently loaded contents. A
+ * started transport reloads the files every {@link #checkInterval()}, and closes the connections of
+ * peers that it then no longer trusts. A client's certificate is checked again for each further
+ * request, and while its exchange or watch at a client port runs.
  *
  * <p>With {@code io.netty:netty-tcnative-boringssl-static} on the class path, connections use
  * BoringSSL, which is faster than the JDK's TLS; see {@link #providerFor}.
@@ -56,23 +56,75 @@ public final class PeerTls {
 
   private static final Logger log = LoggerFactory.getLogger(PeerTls.class);
 
-  private final @Nullable PemFiles files;
-  private final Duration checkInterval;
-  private final AtomicReference<Credentials> shared;
+  // Short enough that an operator need not wait between the steps of a rotation.
+  private static final Duration SECRET_CHECK_INTERVAL = Duration.ofSeconds(1);
+
+  /**
+   * Where the credentials come from.
+   *
+   * @param load returns the last credentials if nothing has changed; null for given contexts
+   * @param authorities the CAs that given contexts trust, if they are known
+   */
+  private record Source(
+      String name,
+      @Nullable Function<@Nullable Credentials, Credentials> load,
+      Duration checkInterval,
+      List<X509Certificate> authorities) {}
+
+  private final Source source;
+  private final CurrentCredentials shared;
   private final boolean verifyHostName;
   private final boolean verifyClientAddress;
 
   private PeerTls(
-      @Nullable PemFiles files,
-      Duration checkInterval,
-      AtomicReference<Credentials> shared,
+      Source source,
+      CurrentCredentials shared,
       boolean verifyHostName,
       boolean verifyClientAddress) {
-    this.files = files;
-    this.checkInterval = checkInterval;
+    this.source = source;
     this.shared = shared;
     this.verifyHostName = verifyHostName;
     this.verifyClientAddress = verifyClientAddress;
+  }
+
+  private static PeerTls load(
+      String name,
+      Function<@Nullable Credentials, Credentials> load,
+      Duration checkInterval,
+      boolean verifyNames) {
+    Source source = new Source(name, load, checkInterval, List.of());
+    return new PeerTls(source, new CurrentCredentials(load.apply(null)), verifyNames, verifyNames);
+  }
+
+  /**
+   * Returns mutual TLS 1.3 among all processes that have a secret, whatever their names, addresses
+   * and clocks. Their URLs must be {@code https}. Blocks.
+   *
+   * <p>Each line of the file is the output of {@code openssl rand -base64 32}. The first secret
+   * identifies this process, and all of them are trusted, so a secret can be rotated. A started
+   * transport reloads the file every second.
+   *
+   * @param file at most 4 KiB of UTF-8
+   * @param hosts this member's names or addresses; needed only if an etcd dials it
+   * @throws IllegalArgumentException if the file is unreadable, or a secret is malformed or weak.
+   *     The message never contains a secret.
+   */
+  public static PeerTls fromSecret(Path file, String... hosts) {
+    List<String> names = List.of(hosts);
+    return load(
+        file.toString(),
+        last -> SecretFile.read(file).credentials(names, last),
+        SECRET_CHECK_INTERVAL,
+        false);
+  }
+
+  /**
+   * Like {@link #fromSecret}, for the contents of such a file, as from an environment variable.
+   * Commas or spaces may separate the secrets. Each step of a rotation then needs a restart.
+   */
+  public static PeerTls fromSecretText(String secrets) {
+    Secrets given = new Secrets("the given secret", Objects.requireNonNull(secrets, "secrets"));
+    return load(given.source(), last -> given.credentials(List.of(), last), Duration.ZERO, false);
   }
 
   /**
@@ -86,7 +138,8 @@ public final class PeerTls {
   public static PeerTls of(
       @Nullable SslContext server, @Nullable SslContext client, X509Certificate... own) {
     Credentials given = Credentials.given(server, client, own);
-    return new PeerTls(null, Duration.ZERO, new AtomicReference<>(given), true, true);
+    Source source = new Source("given contexts", null, Duration.ZERO, List.of());
+    return new PeerTls(source, new CurrentCredentials(given), true, true);
   }
 
   /**
@@ -138,12 +191,12 @@ public final class PeerTls {
 
   /**
    * Returns a copy that does or does not verify a server's certificate against the host in its URL.
-   * Default: true. Use false for peers behind NAT; any certificate from the trusted CA is then
-   * accepted.
+   * Default: true, except with a secret. Use false for peers behind NAT; any certificate from the
+   * trusted CA is then accepted.
    */
   @CheckReturnValue
   public PeerTls withHostNameVerification(boolean verify) {
-    return new PeerTls(files, checkInterval, shared, verify, verifyClientAddress);
+    return new PeerTls(source, shared, verify, verifyClientAddress);
   }
 
   /**
@@ -158,8 +211,9 @@ public final class PeerTls {
 
   /**
    * Returns a copy that does or does not verify the IP address of a client against the subject
-   * alternative names (SANs) of its certificate. Default: true. False corresponds to etcd's {@code
-   * --peer-skip-client-san-verification}, for peers that connect through a proxy or NAT.
+   * alternative names (SANs) of its certificate. Default: true, except with a secret. False
+   * corresponds to etcd's {@code --peer-skip-client-san-verification}, for peers that connect
+   * through a proxy or NAT.
    *
    * <p>As in etcd ({@code client/pkg/transport/listener_tls.go}), the connection is closed without
    * a response unless the address equals an IP SAN, its reverse lookup returns a DNS SAN or a name
@@ -169,7 +223,7 @@ public final class PeerTls {
    */
   @CheckReturnValue
   public PeerTls withClientAddressVerification(boolean verify) {
-    return new PeerTls(files, checkInterval, shared, verifyHostName, verify);
+    return new PeerTls(source, shared, verifyHostName, verify);
   }
 
   /**
@@ -180,6 +234,71 @@ public final class PeerTls {
   @InternalApi
   public boolean verifiesClientAddress() {
     return verifyClientAddress;
+  }
+
+  /**
+   * Returns a copy that knows which CAs its given contexts trust, for {@link #acceptsClientsOf}.
+   *
+   * @hidden
+   */
+  @InternalApi
+  @CheckReturnValue
+  public PeerTls withAuthorities(Collection<X509Certificate> trusted) {
+    Source known =
+        new Source(source.name(), source.load(), source.checkInterval(), List.copyOf(trusted));
+    return new PeerTls(known, shared, verifyHostName, verifyClientAddress);
+  }
+
+  /**
+   * Returns whether inbound connections need a certificate.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public boolean isMutual() {
+    return current().clientAuth();
+  }
+
+  /**
+   * Returns whether the certificates that another port requires would also pass here, as far as the
+   * trusted CAs of the two are known.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public boolean acceptsClientsOf(PeerTls other) {
+    PeerTrust peers = current().peers();
+    if (!isMutual() || !other.isMutual() || (peers != null && peers.restrictsNames())) {
+      return false;
+    }
+    return Objects.equals(current().server(), other.current().server())
+        || other.authorities().stream().anyMatch(ca -> PeerTrust.hasAuthority(ca, authorities()));
+  }
+
+  private List<X509Certificate> authorities() {
+    PeerTrust peers = current().peers();
+    return peers == null ? source.authorities() : peers.authorities();
+  }
+
+  /**
+   * Returns whether the credentials are from a secret, and so name no principal.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public boolean isFromSecret() {
+    return current().files().stream().anyMatch(Secrets.class::isInstance);
+  }
+
+  /**
+   * Closes a TLS connection as soon as reloaded files no longer trust its peer. Call it on the
+   * connection's event loop. A further call has no effect.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public void closeOnceDistrusted(Channel channel) {
+    shared.track(channel);
   }
 
   /**
@@ -255,7 +374,7 @@ public final class PeerTls {
 
   /** Returns the interval at which a started transport reloads the files. Zero means never. */
   public Duration checkInterval() {
-    return checkInterval;
+    return source.checkInterval();
   }
 
   /**
@@ -266,12 +385,17 @@ public final class PeerTls {
    *     and new connections keep using the previous credentials.
    */
   public boolean reload() {
-    if (files == null) {
+    var load = source.load();
+    if (load == null) {
       return false;
     }
     synchronized (shared) {
-      Credentials next = files.load(current());
-      return !next.equals(shared.getAndSet(next));
+      Credentials next = load.apply(current());
+      boolean changed = !next.equals(current());
+      if (changed) {
+        shared.set(next);
+      }
+      return changed;
     }
   }
 
@@ -300,14 +424,14 @@ public final class PeerTls {
    *
    * @param server null only if this configuration has no server context, like that of a client
    * @param own the certificates that the new contexts present, as for {@link #of}
-   * @throws IllegalStateException if this configuration is from PEM files
+   * @throws IllegalStateException if this configuration is from a secret or from PEM files
    */
   public void update(@Nullable SslContext server, SslContext client, X509Certificate... own) {
     if (hasServer()) {
       Objects.requireNonNull(server, "server");
     }
     Objects.requireNonNull(client, "client");
-    if (files != null) {
+    if (source.load() != null) {
       throw new IllegalStateException("TLS: from " + this + " (expected: given contexts)");
     }
     shared.set(Credentials.given(server, client, own));
@@ -315,13 +439,15 @@ public final class PeerTls {
 
   /** Returns the credentials for new connections, a new instance after each change. */
   Credentials current() {
-    return Objects.requireNonNull(shared.get());
+    return shared.get();
   }
 
-  /** Returns the path of this member's certificate file, if there is one. */
+  /** Returns the path of the certificate or the secret file, and the secrets' fingerprints. */
   @Override
   public String toString() {
-    return files == null ? "given contexts" : files.certificate().toString();
+    return isFromSecret()
+        ? source.name() + " " + SecretAuthority.fingerprints(authorities())
+        : source.name();
   }
 
   /** A builder for the optional settings of a configuration from PEM files. */
@@ -466,7 +592,7 @@ public final class PeerTls {
               requireClientAuth,
               names,
               settings);
-      return new PeerTls(files, checkInterval, new AtomicReference<>(files.load(null)), true, true);
+      return load(certificate.toString(), files::load, checkInterval, true);
     }
   }
 }

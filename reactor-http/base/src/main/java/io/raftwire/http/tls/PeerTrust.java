@@ -27,6 +27,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 final class PeerTrust extends X509ExtendedTrustManager {
 
   private final X509ExtendedTrustManager chains;
+  private final List<X509Certificate> authorities;
   private final X509CRL[] revocationLists;
   private final AllowedNames names;
   private final boolean allRevoked;
@@ -51,8 +52,24 @@ final class PeerTrust extends X509ExtendedTrustManager {
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     factory.init(store);
     this.chains = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+    this.authorities = List.copyOf(valid);
     this.revocationLists = revocationLists;
     this.names = names;
+  }
+
+  /** Returns the trusted CAs in the order of their file; none for the platform's trust store. */
+  List<X509Certificate> authorities() {
+    return authorities;
+  }
+
+  boolean restrictsNames() {
+    return !names.names().isEmpty();
+  }
+
+  /** Returns whether a CA is among the trusted ones, or is issued by one of them. */
+  static boolean hasAuthority(X509Certificate authority, List<X509Certificate> trusted) {
+    return hasIssuer(authority, trusted)
+        || trusted.stream().anyMatch(one -> one.getPublicKey().equals(authority.getPublicKey()));
   }
 
   /**
@@ -135,10 +152,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
         throw e;
       }
       // It has no cause, because the log would show that instead, and the JDK's names no CA.
-      throw new CertificateException(
-          "the certificate of %s is from another CA, %s (expected: a chain to a trusted CA)"
-              .formatted(chain[0].getSubjectX500Principal(), chain[0].getIssuerX500Principal())
-              .replaceAll("\\p{Cc}", " "));
+      throw new CertificateException(foreign(chain[0]));
     }
     if (allRevoked) {
       throw new CertificateException("all trusted CAs are revoked (expected: one that is not)");
@@ -153,6 +167,20 @@ final class PeerTrust extends X509ExtendedTrustManager {
       }
     }
     names.check(chain[0]);
+  }
+
+  private String foreign(X509Certificate certificate) {
+    List<String> own = SecretAuthority.fingerprints(authorities);
+    List<String> other = SecretAuthority.fingerprints(List.of(certificate));
+    String expected =
+        own.isEmpty() ? "a chain to a trusted CA" : "the secret " + String.join(" or ", own);
+    if (!other.isEmpty()) {
+      return "the peer has another secret, %s (expected: %s)".formatted(other.get(0), expected);
+    }
+    return "the certificate of %s is from another CA, %s (expected: %s)"
+        .formatted(
+            certificate.getSubjectX500Principal(), certificate.getIssuerX500Principal(), expected)
+        .replaceAll("\\p{Cc}", " ");
   }
 
   private static CertificateException revoked(X509Certificate certificate, X509CRLEntry entry) {

@@ -9,6 +9,7 @@ import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
+import io.raftwire.RaftwireException;
 import io.raftwire.TransportRecorder;
 import io.raftwire.group.ClientPort;
 import io.raftwire.group.ClientRecorder;
@@ -44,17 +45,19 @@ import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.util.context.ContextView;
 
 /**
  * Serves commands, queries and watches over HTTP, to a {@link RaftHttpConnector} or to {@code
  * curl}, and nothing else. Its event loops and its limits are separate from those of the peer port.
- * Without {@linkplain Builder#tls client certificates}, an {@link Authenticator} or an {@link
- * ClientPort.Authorizer}, every client that reaches the port may read and write all groups.
+ * If other machines can reach it, it needs {@linkplain Builder#tls a secret or client
+ * certificates}, or an {@link Authenticator}. Without an {@link ClientPort.Authorizer}, every
+ * client that passes those may read and write all groups.
  *
- * <p>A certificate that has expired, or that reloaded PEM files no longer trust, loses its
- * exchanges and watches within about a second. Credentials that the authenticator no longer accepts
- * lose their watches within about 5 s. Exchanges and connections have a max age of about 10
- * minutes, at which a {@code RaftClient} moves to a new one without failing a request or a watch.
+ * <p>A certificate that has expired, or that reloaded files no longer trust, loses its exchanges
+ * and watches within about a second. Credentials that the authenticator no longer accepts lose
+ * their watches within about 5 s. Exchanges and connections have a max age of about 10 minutes, at
+ * which a {@code RaftClient} moves to a new one without failing a request or a watch.
  *
  * <p>One principal gets at most three quarters of each limit, and several leave a part to the next
  * one. An anonymous connection counts as a principal of its own. At a limit, a request gets {@code
@@ -97,6 +100,7 @@ public final class RaftHttpClientPort implements ClientPort {
   private final @Nullable PeerTls tls;
   private final Authenticator authenticator;
   private final @Nullable Authorizer authorizer;
+  private final boolean needsNoCertificate;
   private final int maxConnections;
   private final int maxWatches;
   private final long memoryBytes;
@@ -113,7 +117,8 @@ public final class RaftHttpClientPort implements ClientPort {
     this.tls = builder.tls;
     this.authorizer = builder.authorizer;
     this.maxConnections = builder.maxConnections;
-    this.authenticator = builder.authenticator;
+    this.authenticator = Objects.requireNonNullElse(builder.authenticator, byCertificate(tls));
+    this.needsNoCertificate = builder.allowUnauthenticated || builder.authenticator != null;
     this.maxWatches = builder.maxWatches;
     this.memoryBytes = builder.memoryBytes;
     this.timeout = builder.timeout;
@@ -126,7 +131,17 @@ public final class RaftHttpClientPort implements ClientPort {
     config(MemberId.of(1)).build(); // Validates the other settings.
   }
 
-  /** Returns a port without TLS and without an authorizer, like {@code builder(url).build()}. */
+  // Each holder of a secret can issue a certificate with any name.
+  private static Authenticator byCertificate(@Nullable PeerTls tls) {
+    boolean named = tls != null && !tls.isFromSecret();
+    return (certificate, authorization) ->
+        named && certificate != null ? principalOf(certificate) : "";
+  }
+
+  /**
+   * Returns a port without TLS and without an authorizer, like {@code builder(url).build()}. Its
+   * URL must be on a loopback address, or a socket file.
+   */
   public static RaftHttpClientPort at(String url) {
     return builder(url).build();
   }
@@ -146,6 +161,7 @@ public final class RaftHttpClientPort implements ClientPort {
     RaftHttpConfig.Builder config =
         RaftHttpConfig.builder(id, ClusterId.of(0))
             .listenUrls(listenUrls)
+            .allowUnauthenticated(needsNoCertificate)
             .linkTimeout(timeout)
             .maxConnections(maxConnections);
     // Clients are behind NAT and proxies, so their certificates do not name their addresses.
@@ -156,9 +172,25 @@ public final class RaftHttpClientPort implements ClientPort {
   @Override
   public Mono<Listener> bind(Context context) {
     // The resources read files when they are created.
-    return Linkage.<Listener>guard(() -> open(context))
+    return Mono.deferContextual(this::checkSeparateFromPeers)
+        .thenMany(Linkage.<Listener>guard(() -> open(context)))
         .singleOrEmpty()
         .subscribeOn(TransportThreads.WORKERS);
+  }
+
+  private Mono<Void> checkSeparateFromPeers(ContextView owner) {
+    if (tls != null
+        && owner.getOrDefault(PEER_TRUST, null) instanceof PeerTls peers
+        && peers.acceptsClientsOf(tls)) {
+      return Mono.error(
+          new RaftwireException(
+              "cannot listen on "
+                  + listenUrls
+                  + ": a client's credential would also open the peer port; give the clients"
+                  + " another secret or another certificate authority, or name the members in the"
+                  + " peer port's allowedCommonNames or allowedHostNames"));
+    }
+    return Mono.empty();
   }
 
   private Mono<Listener> open(Context context) {
@@ -268,8 +300,8 @@ public final class RaftHttpClientPort implements ClientPort {
     private @Nullable PeerUrl listenUrl;
     private @Nullable PeerTls tls;
     private @Nullable Authorizer authorizer;
-    private Authenticator authenticator =
-        (certificate, authorization) -> certificate == null ? "" : principalOf(certificate);
+    private @Nullable Authenticator authenticator;
+    private boolean allowUnauthenticated;
     private int maxConnections = Gate.defaultMaxConnections();
     private int maxWatches = Gate.defaultMaxWatches();
     private long memoryBytes;
@@ -292,9 +324,12 @@ public final class RaftHttpClientPort implements ClientPort {
     }
 
     /**
-     * Sets the certificate of an https port, and which client certificates it requires. A client's
-     * address is not compared with its certificate. PEM files are reloaded. Use another CA than for
-     * the peers, or a client's certificate would also be accepted at the peer port.
+     * Sets the secret of an https port, or its certificate and which client certificates it
+     * requires. A client's address is not compared with its certificate. Files are reloaded.
+     *
+     * <p>Use another secret or CA than for the peers. The node or host does not start if a client's
+     * certificate would also pass at its peer port. It cannot see which CAs the contexts of {@link
+     * PeerTls#of} trust.
      */
     public Builder tls(PeerTls tls) {
       this.tls = Objects.requireNonNull(tls, "tls");
@@ -303,12 +338,23 @@ public final class RaftHttpClientPort implements ClientPort {
 
     /**
      * Sets who sends a request. By default the principal is the subject of the client's
-     * certificate, such as {@code CN=alice}, and a client without one is anonymous. A certificate
-     * with an empty subject (RFC 5280, section 4.1.2.6) is named by its DNS names, URIs and
-     * addresses, sorted and separated by spaces. A certificate without any of them is denied.
+     * certificate, such as {@code CN=alice}, and a client without one, or with a secret, is
+     * anonymous. A certificate with an empty subject (RFC 5280, section 4.1.2.6) is named by its
+     * DNS names, URIs and addresses, sorted and separated by spaces. A certificate without any of
+     * them is denied.
      */
     public Builder authenticator(Authenticator authenticator) {
       this.authenticator = Objects.requireNonNull(authenticator, "authenticator");
+      return this;
+    }
+
+    /**
+     * States that the network admits only trusted clients, as a firewall or a service mesh can.
+     * Default: false, so that a port which other machines can reach is not bound without a secret,
+     * required client certificates or an authenticator.
+     */
+    public Builder allowUnauthenticated(boolean allow) {
+      this.allowUnauthenticated = allow;
       return this;
     }
 

@@ -61,6 +61,8 @@ public final class RaftHttpConnector implements GroupConnector {
     if (given != null) {
       settings.loopResources(given);
     }
+    // The application names the URLs, and needs both schemes while the client ports move to TLS.
+    settings.allowUnauthenticated(true);
     PeerTls tls = builder.tls;
     RaftHttpConfig config = (tls == null ? settings : settings.tls(tls)).build();
     PeerRecorder recorder = builder.recorder.unknownPeers(NO_ID);
@@ -113,7 +115,7 @@ public final class RaftHttpConnector implements GroupConnector {
 
     private Builder() {}
 
-    /** Sets the trust and the client certificate for https URLs. PEM files are reloaded. */
+    /** Sets the secret, or the trust and the certificate, for https URLs. Files are reloaded. */
     public Builder tls(PeerTls tls) {
       this.tls = Objects.requireNonNull(tls, "tls");
       return this;

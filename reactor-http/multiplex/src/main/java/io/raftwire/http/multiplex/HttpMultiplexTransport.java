@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.CheckReturnValue;
 import io.raftwire.ClusterId;
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerUrl;
@@ -58,6 +59,7 @@ import reactor.util.context.Context;
  */
 public final class HttpMultiplexTransport implements MultiplexTransport {
 
+  private final RaftHttpConfig config;
   private final ControlClient client;
   private final GroupClient forwarder;
   private final HostLinks hosts;
@@ -76,7 +78,12 @@ public final class HttpMultiplexTransport implements MultiplexTransport {
    * served as {@link RaftHttpTransport#factory(Consumer)} describes.
    */
   public static MultiplexTransport create(MultiplexTransport.Context context) {
-    return factory(ClusterId.of(1), builder -> {}).create(context);
+    return factory(builder -> {}).create(context);
+  }
+
+  /** Like {@link #factory(ClusterId, Consumer)}, with the cluster id of {@link #create}. */
+  public static MultiplexTransport.Factory factory(Consumer<RaftHttpConfig.Builder> customizer) {
+    return factory(ClusterId.of(1), customizer);
   }
 
   /**
@@ -113,7 +120,7 @@ public final class HttpMultiplexTransport implements MultiplexTransport {
 
   private HttpMultiplexTransport(RaftHttpConfig config, Context context) {
     TransportResources resources = TransportResources.create(config, context.clusterName());
-
+    this.config = config;
     EventLoops loops = resources.loops();
     StreamLoops streams =
         new StreamLoops(loops::nextForStream, loops.linkScheduler(), resources.budget());
@@ -157,6 +164,15 @@ public final class HttpMultiplexTransport implements MultiplexTransport {
   @Override
   public Optional<PeerUrls> advertisedUrls() {
     return lifecycle.advertisedUrls();
+  }
+
+  /**
+   * @hidden
+   */
+  @InternalApi
+  @Override
+  public Optional<Object> peerTrust() {
+    return Optional.ofNullable(config.tls());
   }
 
   @Override

@@ -202,7 +202,8 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
             host.openClientPort(
                 PrincipalService.all(host, access),
                 config.recorder().transport(),
-                config.recorder().clients()));
+                config.recorder().clients(),
+                router::peerTrust));
   }
 
   private boolean claim() throws IOException {

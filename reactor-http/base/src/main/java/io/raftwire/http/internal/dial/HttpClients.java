@@ -42,6 +42,7 @@ public final class HttpClients {
   private final HttpClient pooled;
   private final HttpClient dedicated;
   private final PeerDialer dialer;
+  private final DialGuard guard;
   private final ChannelOwner channels = new ChannelOwner();
   private final Consumer<HttpClients> onClosed;
   private final DialBudget budget;
@@ -66,6 +67,7 @@ public final class HttpClients {
     this.onClosed = onClosed;
     this.budget = budget;
     this.clusterId = config.clusterId().toString();
+    this.guard = new DialGuard(config, recorder);
     this.pool =
         ConnectionProvider.builder("raftwire-" + config.id())
             .maxConnections(maxPooled)
@@ -101,6 +103,7 @@ public final class HttpClients {
             (observer, channel, address) -> {
               SocketMeter.of(channel, recorder);
               channels.add(channel);
+              guard.track(channel);
             })
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
         .option(ChannelOption.TCP_NODELAY, true)
@@ -135,12 +138,12 @@ public final class HttpClients {
    * member.
    */
   public HttpClient anonymous(PeerUrl url, boolean longLived) {
-    return dialer.to(url, counted(longLived ? dedicated : pooled, PeerChannel.CONTROL));
+    return dial(url, counted(longLived ? dedicated : pooled, PeerChannel.CONTROL));
   }
 
   /** Like {@link #pooled}, but the caller identifies itself and assigns the bytes of a request. */
   public HttpClient bare(PeerUrl url) {
-    return dialer.to(url, pooled);
+    return dial(url, pooled);
   }
 
   /** Returns whether {@link #close} has begun. */
@@ -153,8 +156,12 @@ public final class HttpClients {
         (request, connection) -> SocketMeter.assign(connection.channel(), recorder, channel));
   }
 
+  private HttpClient dial(PeerUrl url, HttpClient client) {
+    return guard.apply(url, dialer.to(url, client));
+  }
+
   private HttpClient to(PeerUrl url, HttpClient client) {
-    HttpClient directed = dialer.to(url, client).headers(headers::identify);
+    HttpClient directed = dial(url, client).headers(headers::identify);
     return configured.test(url) ? directed : limited(url, directed);
   }
 

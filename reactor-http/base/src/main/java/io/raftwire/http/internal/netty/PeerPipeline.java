@@ -28,8 +28,9 @@ import reactor.netty.NettyPipeline;
  * Reactor Netty's server        Reactor Netty's client   (server or client, notified of the close)
  * </pre>
  *
- * An accepted connection also has a handler on each side of TLS, which limit its control records.
- * All methods are called on the connection's event loop.
+ * An accepted connection also has a handler on each side of TLS, which limit its control records,
+ * and one above the meter, which checks its first byte. All methods are called on the connection's
+ * event loop.
  */
 public final class PeerPipeline {
 

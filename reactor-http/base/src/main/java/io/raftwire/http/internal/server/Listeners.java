@@ -13,11 +13,13 @@ import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.internal.netty.ChannelOwner;
 import io.raftwire.http.internal.netty.Failures;
 import io.raftwire.http.internal.netty.PeerPipeline;
+import io.raftwire.http.internal.netty.TlsFailures;
 import io.raftwire.http.internal.netty.UnixSockets;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.TransportThreads;
 import io.raftwire.internal.linkage.Linkage;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,14 +106,13 @@ public final class Listeners {
 
   /** Returns the bound socket addresses, for the log. */
   public String addresses() {
-    return servers.stream()
-        .map(
-            server ->
-                server.address() instanceof InetSocketAddress tcp
-                    ? NetUtil.toSocketAddressString(
-                        tcp.getAddress().getHostAddress(), tcp.getPort())
-                    : server.address().toString())
-        .collect(Collectors.joining(", "));
+    return servers.stream().map(server -> text(server.address())).collect(Collectors.joining(", "));
+  }
+
+  static String text(SocketAddress address) {
+    return address instanceof InetSocketAddress tcp
+        ? NetUtil.toSocketAddressString(tcp.getAddress().getHostAddress(), tcp.getPort())
+        : address.toString();
   }
 
   /**
@@ -127,6 +128,8 @@ public final class Listeners {
     }
     return Flux.fromIterable(urls.urls())
         .concatMap(url -> Linkage.guard(() -> bind(url, server(url).handle(handler))))
+        // The caller's onErrorContinue would otherwise skip a URL that has failed.
+        .onErrorStop()
         .collectList()
         .map(bound -> PeerUrls.of(bound.toArray(PeerUrl[]::new)));
   }
@@ -136,12 +139,17 @@ public final class Listeners {
         .flatMap(UnixSockets::deleteIfStale)
         .then(server.bind())
         .doOnNext(servers::add)
-        .map(
-            bound ->
-                bound.address() instanceof InetSocketAddress tcp
-                    ? url.withPort(tcp.getPort())
-                    : url)
-        .onErrorMap(cause -> cannotListen(url, cause));
+        .onErrorMap(cause -> cannotListen(url, cause))
+        .flatMap(bound -> checkExposure(url, bound.address()));
+  }
+
+  // Until a refused listener is closed, the guard refuses its requests by the same rule.
+  private Mono<PeerUrl> checkExposure(PeerUrl url, SocketAddress bound) {
+    String refusal = guard.exposure().refuseListener(url, bound).orElse(null);
+    if (refusal != null) {
+      return Mono.error(new RaftwireException("cannot listen on " + url + ": " + refusal));
+    }
+    return Mono.just(bound instanceof InetSocketAddress tcp ? url.withPort(tcp.getPort()) : url);
   }
 
   // Reactor Netty's exception only reports a failed bind; its cause has the reason.
@@ -205,6 +213,9 @@ public final class Listeners {
   private void accept(Channel channel) {
     AcceptedConnection connection =
         AcceptedConnection.accept(channel, config.linkTimeout(), budget);
+    SslHandler tls = channel.pipeline().get(SslHandler.class);
+    // Each of the two goes to the front, so the meter also counts what the check refuses.
+    channel.pipeline().addFirst(new SchemeCheck(tls != null, why -> warnOfHandshake(channel, why)));
     guard.count(channel);
     connections.put(channel, connection);
     connection.onTransfer(
@@ -214,7 +225,6 @@ public final class Listeners {
           enforceLimit();
         });
     channel.closeFuture().addListener(closed -> connections.remove(channel));
-    SslHandler tls = channel.pipeline().get(SslHandler.class);
     if (tls != null) {
       tls.handshakeFuture().addListener(done -> onHandshakeComplete(connection, done.cause()));
       TlsControlLimit.install(channel, tls);
@@ -261,21 +271,17 @@ public final class Listeners {
       }
     } else if (!(failure instanceof ClosedChannelException)) {
       // A client that connects and closes, such as a TCP health check, is not worth a warning.
-      handshakeWarning.warn(
-          log,
-          "{}: the TLS handshake with {} failed: {}",
-          config.id(),
-          connection.channel().remoteAddress(),
-          explain(failure));
+      warnOfHandshake(
+          connection.channel(), TlsFailures.explain(failure).orElse(Failures.text(failure)));
     }
   }
 
-  // A context of the application names its CAs, and a client withholds a certificate from another.
-  private static String explain(Throwable failure) {
-    String text = Failures.text(failure);
-    return text.contains("Empty client certificate chain")
-            || text.contains("PEER_DID_NOT_RETURN_A_CERTIFICATE")
-        ? "the client has no certificate, or has one from another CA (expected: a trusted one)"
-        : text;
+  private void warnOfHandshake(Channel channel, String cause) {
+    handshakeWarning.warn(
+        log,
+        "{}: the TLS handshake with {} failed: {}",
+        config.id(),
+        channel.remoteAddress(),
+        cause);
   }
 }

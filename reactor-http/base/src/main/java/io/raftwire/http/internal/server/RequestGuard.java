@@ -7,7 +7,6 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import io.raftwire.MemberId;
 import io.raftwire.PeerChannel;
@@ -45,6 +44,7 @@ public final class RequestGuard {
       AttributeKey.valueOf(RequestGuard.class, "addressAccepted");
 
   private final RaftHttpConfig config;
+  private final Exposure exposure;
   private final SanVerifier sans;
   private final Callers callers;
   private final PeerChannel initial;
@@ -58,6 +58,7 @@ public final class RequestGuard {
       RaftHttpConfig config, Callers callers, Connector connector, PeerChannel initial) {
     this.initial = initial;
     this.config = config;
+    this.exposure = new Exposure(config, initial != PeerChannel.CLIENT);
     this.sans = new SanVerifier(connector.resolver(), config.linkTimeout());
     this.callers = callers;
   }
@@ -77,8 +78,8 @@ public final class RequestGuard {
   }
 
   /**
-   * Checks that the client is not a web page, and that it satisfies the TLS settings, whichever
-   * server accepted the request.
+   * Checks that the client is not a web page, and that it is authenticated where it must be,
+   * whichever server accepted the request.
    *
    * @throws Refusal if the client is not trusted
    */
@@ -87,19 +88,18 @@ public final class RequestGuard {
     if (request.requestHeaders().contains(HttpHeaderNames.ORIGIN)) {
       throw new Refusal(HttpResponseStatus.BAD_REQUEST, "Origin: present (expected: none)");
     }
-    PeerTls tls = config.tls();
-    if (tls == null) {
-      return;
-    }
     Channel channel = AcceptedConnection.channel(request);
-    SslHandler handler = channel.pipeline().get(SslHandler.class);
-    String refused =
-        tls.refuse(handler == null ? null : handler.engine().getSession()).orElse(null);
+    String refused = exposure.refuseConnection(channel).orElse(null);
     if (refused != null) {
       untrusted.warn(
           log, "{}: refused a request from {}: {}", config.id(), channel.remoteAddress(), refused);
       // Not 403, which a member interprets as its removal from the cluster.
       throw new Refusal(HttpResponseStatus.UNAUTHORIZED, refused);
+    }
+    // A client port repeats this check instead, so that its client learns of the denial.
+    PeerTls tls = config.tls();
+    if (tls != null && servesPeers()) {
+      tls.closeOnceDistrusted(channel);
     }
   }
 
@@ -177,7 +177,11 @@ public final class RequestGuard {
 
   /** Returns whether a trusted certificate shows that a connection is a peer's. */
   public boolean servesPeers() {
-    return initial != PeerChannel.CLIENT;
+    return exposure.peerPort();
+  }
+
+  Exposure exposure() {
+    return exposure;
   }
 
   /** Starts to count the bytes of an accepted connection. */

@@ -43,6 +43,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -142,6 +143,11 @@ public final class HostRouter implements HostTransport {
     subscriptions.add(transport().inbound().subscribeWith(frames));
     subscriptions.add(transport().events().subscribe(this::onEvent));
     return transport().start().doOnSuccess(started -> monitor.start(this));
+  }
+
+  /** See {@link MultiplexTransport#peerTrust}. */
+  public Optional<Object> peerTrust() {
+    return transport().peerTrust();
   }
 
   /** Stops the transport, if it is open. */

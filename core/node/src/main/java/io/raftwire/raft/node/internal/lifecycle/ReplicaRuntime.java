@@ -49,12 +49,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -251,9 +253,16 @@ public final class ReplicaRuntime implements Service {
         .map(ControlResponse::toByteString);
   }
 
-  /** Opens the client port, if there is one. It is closed after the last replica. */
+  /**
+   * Opens the client port, if there is one. It is closed after the last replica.
+   *
+   * @param peerTrust is called once the transport has started; see {@link ClientPort#PEER_TRUST}
+   */
   public Mono<Void> openClientPort(
-      ClientPort.Services services, TransportRecorder recorder, ClientRecorder requests) {
+      ClientPort.Services services,
+      TransportRecorder recorder,
+      ClientRecorder requests,
+      Supplier<Optional<Object>> peerTrust) {
     ClientPort port = config.clientPort();
     if (port == null) {
       return Mono.empty();
@@ -276,6 +285,10 @@ public final class ReplicaRuntime implements Service {
                           running.isStopping()
                               ? Mono.<ClientPort.Listener>empty()
                               : port.bind(context))
+                  .contextWrite(
+                      subscriber ->
+                          subscriber.putNonNull(
+                              ClientPort.PEER_TRUST, peerTrust.get().orElse(null)))
                   .cache();
           // A shutdown during the bind waits for it, or the port would stay open.
           closeClientPort = bound.onErrorComplete().flatMap(ClientPort.Listener::close);

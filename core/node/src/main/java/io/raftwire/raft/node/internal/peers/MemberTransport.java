@@ -17,6 +17,7 @@ import io.raftwire.raft.node.internal.runtime.HostMonitor;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raftpb.Message;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -96,6 +97,11 @@ public final class MemberTransport implements HostTransport {
           last.binding().dispose();
           return last.transport().stop();
         });
+  }
+
+  /** See {@link RaftTransport#peerTrust}. The replica must have been attached. */
+  public Optional<Object> peerTrust() {
+    return connection().transport().peerTrust();
   }
 
   private Connection connection() {
