@@ -9,6 +9,7 @@ import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
+import io.raftwire.http.tls.SecretFile;
 import io.raftwire.raft.admin.GroupStatus;
 import io.raftwire.raft.admin.Inspection;
 import io.raftwire.raft.admin.RaftAdmin;
@@ -22,6 +23,7 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.io.Reader;
 import java.nio.charset.Charset;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,6 +116,11 @@ public final class AdminTool {
   static String describe(Exception failure) {
     if (Thread.currentThread().isInterrupted() || failure instanceof InterruptedException) {
       return "interrupted";
+    }
+    if (failure instanceof FileAlreadyExistsException exists) {
+      return exists.getReason() == null
+          ? exists.getFile() + " exists already (expected: a new file)"
+          : exists.getFile() + ": " + exists.getReason();
     }
     // The message of a FileSystemException is only the path.
     String message = failure instanceof FileSystemException ? null : failure.getMessage();
@@ -277,6 +284,46 @@ public final class AdminTool {
         : info.indexes().size() + " groups";
   }
 
+  // ---- with a secret
+
+  @Command(description = "Write a new secret for a cluster, which only the file's owner can read.")
+  void secret(@Parameters(paramLabel = "FILE") Path file) throws IOException {
+    SecretFile.create(file);
+    terminal.done(
+        "Wrote a new secret to " + file + ". Give each member a copy.",
+        Terminal.object().put("file", file.toString()));
+  }
+
+  @Command(description = "Export PEM files with which etcd is a peer of members that use a secret.")
+  void certificate(
+      @Option(
+              names = "--secret-file",
+              required = true,
+              defaultValue = "${env:" + TlsOptions.FILE_VARIABLE + "}",
+              paramLabel = "FILE",
+              description = "The cluster's secret. Default: $" + TlsOptions.FILE_VARIABLE + ".")
+          Path secretFile,
+      @Option(
+              names = "--host",
+              required = true,
+              split = ",",
+              paramLabel = "HOST",
+              description = "The names or IP addresses in etcd's peer URLs.")
+          List<String> hosts,
+      @Parameters(paramLabel = "DIRECTORY") Path directory)
+      throws IOException {
+    SecretFile.export(secretFile, hosts, directory);
+    List<String> flags =
+        List.of(
+            "--peer-cert-file=" + directory.resolve("peer.pem"),
+            "--peer-key-file=" + directory.resolve("peer.key"),
+            "--peer-trusted-ca-file=" + directory.resolve("ca.pem"),
+            "--peer-client-cert-auth");
+    ObjectNode result = Terminal.object();
+    flags.forEach(result.putArray("flags")::add);
+    terminal.done("Start etcd with https peer URLs and " + String.join(" ", flags), result);
+  }
+
   // ---- with files
 
   @Command(
@@ -423,7 +470,7 @@ public final class AdminTool {
       throws IOException {
     Inspection found = RaftFiles.inspect(directory);
     if (found.membership().isPresent() && !copy) {
-      new MajorityCheck(security.transport(), terminal)
+      new MajorityCheck(security.transport(false), !security.isMutual(), terminal)
           .requireLost(found.membership().orElseThrow(), lost == null ? Set.of() : lost);
     }
     List<Long> empty =

@@ -10,6 +10,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.raftwire.ClusterId;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
@@ -27,12 +29,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Help.Ansi;
 import reactor.core.publisher.Flux;
@@ -52,6 +56,8 @@ final class ClusterWatch {
   private static final int BUSIEST_GROUPS = 10;
   private static final int MAX_LINKS = 128;
   private static final Set<String> FLOWING = Set.of("connected", "saturated");
+  private static final Set<HttpResponseStatus> REFUSALS =
+      Set.of(HttpResponseStatus.UNAUTHORIZED, HttpResponseStatus.UPGRADE_REQUIRED);
   private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -67,6 +73,7 @@ final class ClusterWatch {
   }
 
   private final Function<PeerUrl, HttpClient> clients;
+  private final boolean allowsHttp;
   private final PeerUrls given;
   private final Duration firstTimeout;
   private final Map<PeerUrl, CompletableFuture<Response>> pending = new LinkedHashMap<>();
@@ -83,7 +90,12 @@ final class ClusterWatch {
   // Why one of the latest responses was refused.
   private @Nullable String error;
 
-  ClusterWatch(Function<PeerUrl, HttpClient> clients, PeerUrls given, Duration firstTimeout) {
+  ClusterWatch(
+      Function<PeerUrl, HttpClient> clients,
+      boolean allowsHttp,
+      PeerUrls given,
+      Duration firstTimeout) {
+    this.allowsHttp = allowsHttp;
     this.clients = clients;
     this.given = given;
     this.firstTimeout = firstTimeout;
@@ -182,6 +194,10 @@ final class ClusterWatch {
   }
 
   private Mono<Response> request(PeerUrl url, Duration timeout) {
+    if (!url.secure() && !allowsHttp) {
+      return Mono.just(
+          Response.failed(url + " has no TLS (expected: https, or this URL in --url)"));
+    }
     String tooLong =
         "the report of %s is too long (expected: at most %s characters)"
             .formatted(url, MAX_REPORT_CHARS);
@@ -191,14 +207,30 @@ final class ClusterWatch {
         .uri(RaftHttpTransport.REPORT_PATH)
         .response(
             (response, body) -> {
+              if (REFUSALS.contains(response.status())) {
+                return Mono.just(refused(url, "status " + response.status()));
+              }
               String id = response.responseHeaders().get("X-Etcd-Cluster-ID", NO_CLUSTER);
               return read(body.asString()).map(report -> received(id, report));
             })
         .singleOrEmpty()
         .timeout(timeout)
         .onErrorReturn(BufferOverflowException.class, Response.failed(tooLong))
-        .onErrorComplete()
+        .onErrorResume(e -> Mono.justOrEmpty(tlsFailure(e).map(cause -> refused(url, cause))))
         .defaultIfEmpty(Response.failed(null));
+  }
+
+  // A member that hangs has refused nothing.
+  private static Optional<String> tlsFailure(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .filter(e -> e instanceof SSLException && !(e instanceof SslHandshakeTimeoutException))
+        .findFirst()
+        .map(Throwable::getMessage);
+  }
+
+  private static Response refused(PeerUrl url, String cause) {
+    return Response.failed(
+        "cannot authenticate with %s: %s; %s".formatted(url, cause, TlsOptions.REMEDY));
   }
 
   private static Response received(String header, JsonNode report) {

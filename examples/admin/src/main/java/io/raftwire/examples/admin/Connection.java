@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,9 @@ import reactor.netty.http.client.PrematureCloseException;
 
 /** The options with which a command reaches a member. */
 final class Connection {
+
+  // The error of a control request has its HTTP status only in the message.
+  private static final Pattern REFUSAL = Pattern.compile("status (401|426):");
 
   @Option(
       names = "--url",
@@ -47,22 +51,26 @@ final class Connection {
   /** Returns the node or host, for a command that is not about one group. */
   RaftAdmin process() throws SSLException {
     return RaftAdmin.connect(
-            security.transport(), Objects.requireNonNull(urls), Duration.ofSeconds(timeoutSeconds))
+            security.transport(hasHttpUrl()),
+            Objects.requireNonNull(urls),
+            Duration.ofSeconds(timeoutSeconds))
         .onErrorMap(
             Connection::suggestsTls,
-            e ->
-                new RaftwireException(
-                    e.getMessage()
-                        + "; a member with TLS needs an https URL, --cacert with its authority, and --cert and --key from that authority",
-                    e))
+            e -> new RaftwireException(e.getMessage() + "; " + TlsOptions.REMEDY, e))
         .blockOptional()
         .orElseThrow();
   }
 
-  // A TLS port closes a plain connection without a response.
+  // Such a URL is the operator's statement that the network is trusted.
+  private boolean hasHttpUrl() {
+    return Objects.requireNonNull(urls).urls().stream().anyMatch(url -> !url.secure());
+  }
+
+  // A member closes the connection if a certificate does not name the client's address.
   private static boolean suggestsTls(Throwable failure) {
     return failure instanceof SSLException
         || failure instanceof PrematureCloseException
+        || REFUSAL.matcher(String.valueOf(failure.getMessage())).lookingAt()
         || Stream.concat(Stream.of(failure.getSuppressed()), Stream.ofNullable(failure.getCause()))
             .anyMatch(Connection::suggestsTls);
   }
@@ -70,6 +78,7 @@ final class Connection {
   ClusterWatch watch() throws SSLException {
     return new ClusterWatch(
         RaftHttpTransport.peerClients(HttpClient.create(), security.tls()),
+        hasHttpUrl() || !security.isMutual(),
         Objects.requireNonNull(urls),
         Duration.ofSeconds(timeoutSeconds));
   }

@@ -4,6 +4,7 @@ package io.raftwire.examples.admin;
 
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
+import io.raftwire.PeerUrl;
 import io.raftwire.RaftwireException;
 import io.raftwire.TransportFactory;
 import io.raftwire.raft.admin.GroupStatus;
@@ -26,8 +27,12 @@ import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Prevents a force beside a running majority, which would leave two clusters that take writes. */
-record MajorityCheck(TransportFactory transport, Terminal terminal) {
+/**
+ * Prevents a force beside a running majority, which would leave two clusters that take writes.
+ *
+ * @param dialsHttp whether the transport dials URLs without TLS
+ */
+record MajorityCheck(TransportFactory transport, boolean dialsHttp, Terminal terminal) {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -67,8 +72,15 @@ record MajorityCheck(TransportFactory transport, Terminal terminal) {
   }
 
   private Mono<GroupStatus> status(Member member, ClusterId cluster, boolean declaredLost) {
+    // The transport's refusal to dial would look like an unreachable member.
+    if (!dialsHttp && !declaredLost && !member.urls().urls().stream().allMatch(PeerUrl::secure)) {
+      return Mono.error(
+          new RaftwireException(
+              "member %s may be running at %s, which is not dialled with a credential (expected: no --secret-file, --cert, RAFTWIRE_SECRET_FILE or RAFTWIRE_SECRET, or --lost %1$s if you are sure that it is lost)"
+                  .formatted(member.id(), member.urls())));
+    }
     String doubt =
-        "member %s may be running: %s (expected: its status, or no connection; give --cacert, and --cert and --key for mutual TLS, or --lost %1$s if you are sure that it is lost)";
+        "member %s may be running: %s (expected: its status, or no connection; give --secret-file, or --cacert, --cert and --key for mutual TLS, or --lost %1$s if you are sure that it is lost)";
     return RaftAdmin.connect(transport, member.urls(), TIMEOUT)
         .onErrorResume(
             e -> declaredLost || isUnreachable(e),

@@ -7,12 +7,27 @@ import io.raftwire.TransportFactory;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.tls.PeerTls;
 import java.nio.file.Path;
+import java.util.Objects;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options with which a command authenticates the members and itself. */
 final class TlsOptions {
+
+  static final String FILE_VARIABLE = "RAFTWIRE_SECRET_FILE";
+  private static final String TEXT_VARIABLE = "RAFTWIRE_SECRET";
+
+  /** What to do if a member and the tool do not accept each other's credentials. */
+  static final String REMEDY =
+      "a member with TLS needs an https URL, and --secret-file with its cluster's secret, or --cacert, --cert and --key from its authority";
+
+  @Option(
+      names = "--secret-file",
+      paramLabel = "FILE",
+      description =
+          "The cluster's secret. Default: the file in $RAFTWIRE_SECRET_FILE, or else the text in $RAFTWIRE_SECRET.")
+  @Nullable Path secretFile;
 
   @Option(
       names = "--cacert",
@@ -29,14 +44,27 @@ final class TlsOptions {
       description = "The client certificate's private key.")
   @Nullable Path key;
 
-  TransportFactory transport() throws SSLException {
+  /**
+   * Returns a transport with these credentials.
+   *
+   * @param allowsHttp whether it also dials URLs without TLS, although it has credentials
+   */
+  TransportFactory transport(boolean allowsHttp) throws SSLException {
     PeerTls tls = tls();
     return tls == null
         ? RaftHttpTransport.factory()
-        : RaftHttpTransport.factory(config -> config.tls(tls));
+        : RaftHttpTransport.factory(config -> config.tls(tls).allowUnauthenticated(allowsHttp));
   }
 
+  /** Returns the credentials of the options, or else those of the environment, if it has any. */
   @Nullable PeerTls tls() throws SSLException {
+    if (trustedCa == null && certificate == null && key == null) {
+      return secretFile == null ? fromEnvironment() : PeerTls.fromSecret(secretFile);
+    }
+    if (secretFile != null) {
+      throw new IllegalArgumentException(
+          "--secret-file with --cacert, --cert or --key (expected: a secret or certificates)");
+    }
     if (certificate != null && key != null) {
       return PeerTls.fromPem(certificate, key).trustedCa(trustedCa).build();
     }
@@ -44,8 +72,39 @@ final class TlsOptions {
       throw new IllegalArgumentException(
           "only one of --cert and --key is given (expected: both or neither)");
     }
-    return trustedCa == null
-        ? null
-        : PeerTls.of(null, SslContextBuilder.forClient().trustManager(trustedCa.toFile()).build());
+    return PeerTls.of(null, trusting(Objects.requireNonNull(trustedCa)).build());
+  }
+
+  /** Returns whether the tool has a secret or a certificate, and so needs consent to dial http. */
+  boolean isMutual() throws SSLException {
+    return certificate != null || (trustedCa == null && tls() != null);
+  }
+
+  private static SslContextBuilder trusting(Path authority) {
+    try {
+      return SslContextBuilder.forClient().trustManager(authority.toFile());
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "--cacert: %s (expected: a PEM file with certificates, in UTF-8): %s"
+              .formatted(authority, Objects.requireNonNullElse(e.getCause(), e).getMessage()),
+          e);
+    }
+  }
+
+  private static @Nullable PeerTls fromEnvironment() {
+    String file = System.getenv().getOrDefault(FILE_VARIABLE, "");
+    String text = System.getenv().getOrDefault(TEXT_VARIABLE, "");
+    if (file.isEmpty() && text.isEmpty()) {
+      return null;
+    }
+    try {
+      return file.isEmpty() ? PeerTls.fromSecretText(text) : PeerTls.fromSecret(Path.of(file));
+    } catch (IllegalArgumentException e) {
+      // The operator may have forgotten that the variable is set.
+      throw new IllegalArgumentException(
+          "%s, the default of --secret-file: %s"
+              .formatted(file.isEmpty() ? TEXT_VARIABLE : FILE_VARIABLE, e.getMessage()),
+          e);
+    }
   }
 }
