@@ -4,7 +4,9 @@ package io.raftwire.examples.counter;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.raftwire.TransportFactory;
 import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.http.tls.PeerTls;
 import io.raftwire.metrics.dashboard.RaftwireDashboard;
 import io.raftwire.metrics.node.RaftwireMetrics;
 import io.raftwire.raft.client.Codec;
@@ -14,13 +16,15 @@ import io.raftwire.raft.node.StateMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Scanner;
 import reactor.core.publisher.Mono;
 
 /**
  * A replicated sum. Start it with 1, 2 and 3 in three terminals, type {@code init} once in one of
  * them, and then type numbers. The arguments are {@code NAME [URL [INITIAL_MEMBERS]]}, and the data
- * is in the directory {@code counter-NAME}.
+ * is in the directory {@code counter-NAME}. Between machines, the URLs are {@code https}, and the
+ * environment variable {@code RAFTWIRE_SECRET_FILE} names the file with the cluster's secret.
  */
 public class Counter implements StateMachine<Long, Long> {
   private long sum;
@@ -45,12 +49,13 @@ public class Counter implements StateMachine<Long, Long> {
     MeterRegistry registry = new SimpleMeterRegistry();
     System.err.println("The dashboard is at " + RaftwireDashboard.of(registry).serve(0));
     String local = "http://127.0.0.1:238";
+    String url = args.length > 1 ? args[1] : local + args[0];
     RaftNode<Long, Long, Counter> node =
         RaftNode.builder(new Counter(), Codec.LONG, Codec.LONG)
             .directory(Path.of("counter-" + args[0]))
-            .url(args.length > 1 ? args[1] : local + args[0])
+            .url(url)
             .initialMembers(args.length > 2 ? args[2] : local + "1," + local + "2," + local + "3")
-            .transport(RaftHttpTransport.factory())
+            .transport(url.startsWith("https:") ? withSecret() : RaftHttpTransport.factory())
             .recorder(RaftwireMetrics.of(registry))
             .build();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> node.stop().block()));
@@ -62,5 +67,11 @@ public class Counter implements StateMachine<Long, Long> {
       Mono<?> call = word.equals("init") ? node.found() : node.propose(Long.valueOf(word));
       call.doOnNext(System.out::println).doOnError(System.err::println).onErrorComplete().block();
     }
+  }
+
+  private static TransportFactory withSecret() {
+    String file = System.getenv("RAFTWIRE_SECRET_FILE");
+    Objects.requireNonNull(file, "an https URL needs RAFTWIRE_SECRET_FILE");
+    return RaftHttpTransport.factory(http -> http.tls(PeerTls.fromSecret(Path.of(file))));
   }
 }

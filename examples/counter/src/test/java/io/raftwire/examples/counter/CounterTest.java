@@ -4,6 +4,7 @@ package io.raftwire.examples.counter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.http.tls.SecretFile;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -33,6 +35,11 @@ class CounterTest {
   @TempDir private Path dir;
 
   private FileChannel portLock;
+
+  @BeforeEach
+  void createSecret() throws IOException {
+    SecretFile.create(dir.resolve("cluster.secret"));
+  }
 
   /** The program's ports are fixed, and another build may run on this machine. */
   @BeforeEach
@@ -56,7 +63,7 @@ class CounterTest {
         Files.readString(Path.of("src/main/java/io/raftwire/examples/counter/Counter.java"));
     String program = source.substring(source.indexOf("public class "));
     assertThat(program.lines().filter(line -> !line.isBlank() && !line.contains("@Override")))
-        .hasSizeLessThanOrEqualTo(35);
+        .hasSizeLessThanOrEqualTo(41);
   }
 
   @Test
@@ -65,11 +72,7 @@ class CounterTest {
     Member one = start("1");
     Member two = start("2");
     Member three = start("3");
-    // Repeats the command, because it times out if another JVM takes long to start.
-    while (!one.output.ready()) {
-      one.type("init");
-      one.process.waitFor(1, TimeUnit.SECONDS);
-    }
+    found(one);
     for (Member member : List.of(one, two, three)) {
       assertThat(member.output.readLine()).isEqualTo("The sum is 0");
     }
@@ -87,21 +90,41 @@ class CounterTest {
     assertThat(again.add(6)).isEqualTo(30);
   }
 
-  private Member start(String id) throws IOException {
-    List<String> command =
+  @Test
+  @Tag("long")
+  void membersWithHttpsUrlsTakeTheSecretFromTheEnvironment() throws Exception {
+    String urls = "https://127.0.0.1:2381,https://127.0.0.1:2382";
+    Member one = start("1", "https://127.0.0.1:2381", urls);
+    Member two = start("2", "https://127.0.0.1:2382", urls);
+    found(one);
+    assertThat(two.output.readLine()).isEqualTo("The sum is 0");
+    assertThat(two.add(5)).isEqualTo(5);
+  }
+
+  // Repeats the command, because it times out if another JVM takes long to start.
+  private static void found(Member member) throws Exception {
+    while (!member.output.ready()) {
+      member.type("init");
+      member.process.waitFor(1, TimeUnit.SECONDS);
+    }
+  }
+
+  private Member start(String... args) throws IOException {
+    List<String> java =
         List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
             "-cp",
             System.getProperty("java.class.path"),
-            Counter.class.getName(),
-            id);
-    Process process =
-        new ProcessBuilder(command)
+            Counter.class.getName());
+    ProcessBuilder builder =
+        new ProcessBuilder(Stream.concat(java.stream(), Stream.of(args)).toList())
             .directory(dir.toFile())
-            .redirectError(new File(dir.toFile(), id + ".log"))
-            .start();
+            .redirectError(new File(dir.toFile(), args[0] + ".log"));
+    // A user who has set this for another cluster can still run the one with http URLs.
+    builder.environment().put("RAFTWIRE_SECRET_FILE", "cluster.secret");
+    Process process = builder.start();
     processes.add(process);
     return new Member(
         process,

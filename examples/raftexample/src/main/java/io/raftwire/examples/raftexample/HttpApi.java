@@ -90,7 +90,9 @@ record HttpApi(RaftDriver raft, RaftLoop loop, KeyValueStore store, RaftHttpTran
 
   private PeerUrls peerUrl(MemberId id, String body) {
     PeerUrl url = PeerUrl.parse(body.strip());
-    require(!url.secure() && url.port() != 0, "peer URL: %s (expected: http://host:port)", url);
+    boolean secure = transport.config().tls() != null;
+    String form = "peer URL: %s (expected: " + (secure ? "https" : "http") + "://host:port)";
+    require(url.secure() == secure && url.port() != 0, form, url);
     // A voter that can never start would count against the quorum.
     Stream<PeerUrls> others =
         transport.peers().stream().filter(peer -> !peer.id().equals(id)).map(Peer::urls);

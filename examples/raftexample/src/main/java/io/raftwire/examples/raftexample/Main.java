@@ -14,11 +14,15 @@ import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.http.tls.PeerTls;
 import io.raftwire.metrics.MicrometerRecorder;
 import io.raftwire.metrics.dashboard.RaftwireDashboard;
 import io.raftwire.metrics.driver.RaftDriverMetrics;
 import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raft.storage.DiskStorage;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -42,8 +46,11 @@ public final class Main {
 
   private Main() {}
 
-  /** Takes {@code ID PEER_URLS PORT [join]}. Member n has the nth of the comma-separated URLs. */
-  public static void main(String[] args) {
+  /**
+   * Takes {@code ID PEER_URLS PORT [join] [--allow-unauthenticated]}. Member n has the nth of the
+   * comma-separated URLs. An {@code https} URL needs the variable {@code RAFTWIRE_SECRET_FILE}.
+   */
+  public static void main(String[] args) throws UnknownHostException {
     // Reactor signals no OutOfMemoryError, so a request would otherwise hang after one.
     Thread.setDefaultUncaughtExceptionHandler((thread, error) -> exit(error));
     Arguments member = Arguments.parse(args);
@@ -60,7 +67,8 @@ public final class Main {
     RaftLoop loop = new RaftLoop(raft, storage, transport, store);
 
     HttpApi api = new HttpApi(raft, loop, store, transport);
-    HttpServer.create().host(member.url().host()).port(member.port()).handle(api::handle).bindNow();
+    InetSocketAddress address = apiAddress(member);
+    HttpServer.create().bindAddress(() -> address).handle(api::handle).bindNow();
     log.info("{}: the dashboard is at {}", member.id(), RaftwireDashboard.of(registry).serve(0));
     // As in Go, an empty log founds the cluster. This is subscribed before the transport starts.
     boolean founds = !member.joins() && storage.lastIndex() == 0;
@@ -77,15 +85,27 @@ public final class Main {
     Runtime.getRuntime().halt(1);
   }
 
+  // The API has no authentication, so no other machine may reach it.
+  private static InetSocketAddress apiAddress(Arguments member) throws UnknownHostException {
+    InetAddress own = InetAddress.getByName(member.url().host());
+    return new InetSocketAddress(
+        own.isLoopbackAddress() ? own : InetAddress.getLoopbackAddress(), member.port());
+  }
+
   private static RaftHttpTransport transport(Arguments member, MeterRegistry registry) {
-    RaftHttpTransport transport =
-        RaftHttpTransport.create(
-            RaftHttpConfig.builder(member.id(), CLUSTER)
-                .listenUrls(PeerUrls.of(member.url()))
-                .electionTimeout(Duration.ofSeconds(1))
-                .maxMessageBytes(MAX_MESSAGE_BYTES)
-                .recorder(MicrometerRecorder.builder(registry).build())
-                .build());
+    RaftHttpConfig.Builder config =
+        RaftHttpConfig.builder(member.id(), CLUSTER)
+            .listenUrls(PeerUrls.of(member.url()))
+            .allowUnauthenticated(member.trustsNetwork())
+            .electionTimeout(Duration.ofSeconds(1))
+            .maxMessageBytes(MAX_MESSAGE_BYTES)
+            .recorder(MicrometerRecorder.builder(registry).build());
+    if (member.url().secure()) {
+      String file = System.getenv("RAFTWIRE_SECRET_FILE");
+      require(file != null, "RAFTWIRE_SECRET_FILE: not set (expected: a file, for an https URL)");
+      config.tls(PeerTls.fromSecret(Path.of(file)));
+    }
+    RaftHttpTransport transport = RaftHttpTransport.create(config.build());
     // Go's first entries have no URLs, so those of the founders come from the arguments.
     member.peers().forEach((id, url) -> transport.addPeer(id, PeerUrls.of(url)));
     return transport;
@@ -97,13 +117,14 @@ public final class Main {
       Map<MemberId, PeerUrl> peers,
       List<MemberId> cluster,
       int port,
-      boolean joins) {
+      boolean joins,
+      boolean trustsNetwork) {
 
     static Arguments parse(String[] args) {
       String line = String.join(" ", args);
       require(
-          line.matches("\\d{1,9} \\S+ \\d{1,5}( join)?"),
-          "arguments: %s (expected: ID PEER_URLS PORT [join])",
+          line.matches("\\d{1,9} \\S+ \\d{1,5}( join)?( --allow-unauthenticated)?"),
+          "arguments: %s (expected: ID PEER_URLS PORT [join] [--allow-unauthenticated])",
           line);
       Map<MemberId, PeerUrl> peers = new LinkedHashMap<>();
       for (String url : args[1].split(",", -1)) {
@@ -113,7 +134,10 @@ public final class Main {
       MemberId id = MemberId.of(Integer.parseInt(args[0]));
       require(cluster.contains(id), "ID: %s (expected: 1 to %s)", args[0], cluster.size());
       PeerUrl own = requireNonNull(peers.remove(id));
-      return new Arguments(id, own, peers, cluster, Integer.parseInt(args[2]), args.length > 3);
+      int port = Integer.parseInt(args[2]);
+      boolean joins = List.of(args).contains("join");
+      boolean trustsNetwork = List.of(args).contains("--allow-unauthenticated");
+      return new Arguments(id, own, peers, cluster, port, joins, trustsNetwork);
     }
   }
 }

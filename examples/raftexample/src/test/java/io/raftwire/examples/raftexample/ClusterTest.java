@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.http.tls.SecretFile;
 import io.raftwire.testkit.Ports;
 import java.io.IOException;
 import java.net.URI;
@@ -17,6 +18,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +39,8 @@ class ClusterTest {
 
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private final List<String> urls = Stream.generate(Ports::freeUrl).limit(4).toList();
+  private final List<String> urls =
+      new ArrayList<>(Stream.generate(Ports::freeUrl).limit(4).toList());
   private final List<Integer> ports = Stream.generate(Ports::free).limit(4).toList();
   private final Map<Integer, Process> running = new HashMap<>();
   private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
@@ -83,6 +86,20 @@ class ClusterTest {
     until(() -> call(3, "GET", "/k0", "").startsWith("200"));
     assertHasAllWrites(2);
     assertHasAllWrites(3);
+  }
+
+  @Test
+  @Tag("long")
+  void membersWithHttpsUrlsTakeTheSecretFromTheEnvironment() throws Exception {
+    SecretFile.create(directory.resolve("cluster.secret"));
+    String plain = urls.get(3);
+    urls.replaceAll(url -> url.replace("http:", "https:"));
+    startJava(1);
+    startJava(2);
+    write(1, 1);
+    assertHasAllWrites(2);
+    assertThat(call(1, "POST", "/4", plain)).startsWith("400 peer URL").contains("https://");
+    until(() -> call(1, "POST", "/4", urls.get(3)).equals("204 "));
   }
 
   @Test
@@ -174,13 +191,14 @@ class ClusterTest {
   }
 
   private void start(int id, String... command) throws IOException {
-    running.put(
-        id,
+    ProcessBuilder builder =
         new ProcessBuilder(command)
             .directory(directory.toFile())
             .redirectErrorStream(true)
-            .redirectOutput(directory.resolve(id + ".log").toFile())
-            .start());
+            .redirectOutput(directory.resolve(id + ".log").toFile());
+    // A member with an http URL does not read this.
+    builder.environment().put("RAFTWIRE_SECRET_FILE", "cluster.secret");
+    running.put(id, builder.start());
   }
 
   private void kill(int id) throws IOException {
