@@ -2,6 +2,7 @@
 
 import {equal, match} from 'node:assert/strict';
 import {test} from 'node:test';
+import {DROPPED} from '../../main/resources/io/raftwire/metrics/dashboard/names.js';
 import {Fixture} from './fixture.js';
 
 const HEALTHY = 'good: 3 of 3 members are ready, and 1 leads';
@@ -72,6 +73,13 @@ for (const [kind, local, expected] of [
     equal(fixture.settled(), expected);
   });
 }
+
+test('the messages that are dropped for that member are no further problem', () => {
+  const fixture = healthy();
+  fixture.series.push([DROPPED, {peer: '3', reason: 'unreachable'}, [0, 10, 20, 30, 40, 50]]);
+  refuse(fixture, 3, [1, 2]);
+  equal(fixture.settled(), `${THIRD}; 2 of 3 members are ready, and 1 leads`);
+});
 
 test('a member that is down as well is named after the cause', () => {
   const fixture = healthy({size: 4});

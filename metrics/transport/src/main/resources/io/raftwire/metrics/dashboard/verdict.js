@@ -342,7 +342,7 @@ class Diagnosis {
    * Adds what only this process's meters show, such as a fault of another source in its registry.
    */
   #checkMeters() {
-    if (this.#found.length) return;
+    if (this.#found.length || this.#mismatches.length) return;
     const {all} = this.#view;
     const off = name =>
       all.sources.length > 0 && all.find(name).find(({tags}) => all.now(name, tags) === 0)?.tags;
