@@ -36,7 +36,8 @@ import reactor.core.publisher.Mono;
  * admin tool does, and {@code RaftHost.admin} is that of a host in this process.
  *
  * <pre>{@code
- * RaftAdmin.connect(RaftHttpTransport.factory(), PeerUrls.of("http://a:2380"), Duration.ofSeconds(10))
+ * var transport = RaftHttpTransport.factory(http -> http.tls(PeerTls.fromSecret(file)));
+ * RaftAdmin.connect(transport, PeerUrls.of("https://a:2380"), Duration.ofSeconds(10))
  *     .flatMap(admin -> admin.backup(Path.of("monday.backup"), Set.of(), bytes -> {}))
  *     .block();
  * }</pre>

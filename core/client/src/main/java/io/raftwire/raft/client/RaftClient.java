@@ -41,7 +41,10 @@ import reactor.util.context.Context;
  *
  * <pre>{@code
  * RaftClient<Command, Result, Query, Integer> client =
- *     RaftClient.builder(codecs).urls("http://a:2379").connector(RaftHttpConnector.create()).build();
+ *     RaftClient.builder(codecs)
+ *         .urls("https://a:2379")
+ *         .connector(RaftHttpConnector.builder().tls(PeerTls.fromSecret(file)).build())
+ *         .build();
  * client.group(7).propose(new Add("a"));
  * }</pre>
  *

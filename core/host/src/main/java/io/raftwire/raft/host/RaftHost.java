@@ -34,9 +34,9 @@ import reactor.core.publisher.Mono;
  * RaftHost<Long, Long, Sum> host =
  *     RaftHost.builder(group -> new Sum(), Codec.LONG, Codec.LONG)
  *         .directory(Path.of("data"))
- *         .url("http://a:2380")
- *         .initialMembers("http://a:2380,http://b:2380,http://c:2380")
- *         .transport(HttpMultiplexTransport::create)
+ *         .url("https://a:2380")
+ *         .initialMembers("https://a:2380,https://b:2380,https://c:2380")
+ *         .transport(HttpMultiplexTransport.factory(http -> http.tls(PeerTls.fromSecret(file))))
  *         .build();
  * host.start().block();
  * host.found().block(); // once per deployment, on one host

@@ -307,8 +307,8 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
 
   /**
    * Opens a port for a {@link io.raftwire.raft.client.RaftClient} or any HTTP client, such as
-   * {@code RaftHttpClientPort.at("http://a:2379")}. It serves commands, queries and watches of all
-   * groups, wherever their replicas are, and nothing else. Default: none.
+   * {@code RaftHttpClientPort.at("http://127.0.0.1:2379")}. It serves commands, queries and watches
+   * of all groups, wherever their replicas are, and nothing else. Default: none.
    */
   public B clientPort(ClientPort port) {
     this.clientPort = Objects.requireNonNull(port, "port");

@@ -22,9 +22,9 @@ import reactor.core.publisher.Mono;
  * RaftNode<Long, Long, Sum> node =
  *     RaftNode.builder(new Sum(), Codec.LONG, Codec.LONG)
  *         .directory(Path.of("data"))
- *         .url("http://a:2380")
- *         .initialMembers("http://a:2380,http://b:2380,http://c:2380")
- *         .transport(RaftHttpTransport.factory())
+ *         .url("https://a:2380")
+ *         .initialMembers("https://a:2380,https://b:2380,https://c:2380")
+ *         .transport(RaftHttpTransport.factory(http -> http.tls(PeerTls.fromSecret(file))))
  *         .build();
  * node.start().block();
  * node.found().block(); // once per deployment, on one member

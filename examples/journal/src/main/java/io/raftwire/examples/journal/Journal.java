@@ -10,6 +10,7 @@ import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.http.tls.PeerTls;
 import io.raftwire.metrics.MicrometerRecorder;
 import io.raftwire.metrics.driver.RaftDriverMetrics;
 import io.raftwire.raft.driver.Command;
@@ -44,7 +45,7 @@ final class Journal {
     storage = DiskStorage.create(dir.resolve("raft"), id, cluster);
     transport =
         RaftHttpTransport.create(
-            RaftHttpConfig.builder(id, cluster)
+            secured(RaftHttpConfig.builder(id, cluster))
                 .listenUrls(url)
                 .electionTimeout(Duration.ofSeconds(1))
                 .snapshotStore(storage.snapshotStore())
@@ -52,6 +53,13 @@ final class Journal {
                 .build());
     raft = RaftDriver.builder(id, storage).recorder(new RaftDriverMetrics(meters)).build();
     commands = Commands.create(raft, Journal::decode);
+  }
+
+  /** Between machines, the members need a secret, or the statement that the network is trusted. */
+  private static RaftHttpConfig.Builder secured(RaftHttpConfig.Builder config) {
+    String file = System.getenv("RAFTWIRE_SECRET_FILE");
+    config.allowUnauthenticated("true".equals(System.getenv("RAFTWIRE_ALLOW_UNAUTHENTICATED")));
+    return file == null ? config : config.tls(PeerTls.fromSecret(Path.of(file)));
   }
 
   /** Opens the parts, and closes them after {@code raft.close()}, a failure or a cancellation. */

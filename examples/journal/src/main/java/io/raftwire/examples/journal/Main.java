@@ -6,6 +6,7 @@ import static com.google.protobuf.ByteString.EMPTY;
 import static io.raftwire.examples.journal.LineFile.HEADER_BYTES;
 import static io.raftwire.raft.driver.ClusterChanges.addVoter;
 import static io.raftwire.raft.driver.ClusterChanges.remove;
+import static io.raftwire.raft.driver.ClusterChanges.update;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import reactor.core.publisher.Mono;
 import reactor.netty.DisposableServer;
 import reactor.netty.http.server.HttpServer;
@@ -60,6 +62,7 @@ public final class Main {
     routes.post("/lines", (in, out) -> send(out, body(in).flatMap(journal.commands::propose)));
     routes.get("/lines", (in, out) -> length.flatMapMany(n -> out.sendFile(file, HEADER_BYTES, n)));
     routes.put("/members/{id}", (in, out) -> send(out, change(journal.raft, in)));
+    routes.put("/members/{id}/url", (in, out) -> send(out, move(journal.raft, in)));
     routes.delete("/members/{id}", (in, out) -> send(out, change(journal.raft, in)));
     routes.get("/metrics", (in, out) -> send(out, Mono.just(meters.scrape())));
     RaftwireDashboard.of(meters).mount(routes, "/dashboard");
@@ -85,6 +88,16 @@ public final class Main {
         .map(url -> adds ? addVoter(id, PeerUrls.parse(url.toStringUtf8())) : remove(id))
         .flatMap(raft::proposeConfChange)
         .then(raft.members().filter(m -> adds ? m.voters().contains(id) : m.isRemoved(id)).next())
+        .timeout(TIMEOUT);
+  }
+
+  /** Gives a member a new URL, and returns the members once they show it. */
+  private static Mono<ClusterMembers> move(RaftDriver raft, HttpServerRequest in) {
+    MemberId id = MemberId.parse(requireNonNull(in.param("id")));
+    return body(in)
+        .map(text -> PeerUrls.parse(text.toStringUtf8()))
+        .delayUntil(url -> raft.proposeConfChange(update(id, url)))
+        .flatMap(url -> raft.members().filter(m -> m.urls(id).equals(Optional.of(url))).next())
         .timeout(TIMEOUT);
   }
 

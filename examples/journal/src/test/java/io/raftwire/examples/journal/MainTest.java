@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftwire.http.tls.SecretFile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -17,6 +18,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -76,6 +78,28 @@ class MainTest {
     assertThat(metrics.headers().firstValue("Content-Type")).hasValue("text/plain; charset=utf-8");
     assertThat(metrics.body()).containsPattern("(?m)^# TYPE raftwire_\\w+ gauge$");
     assertThat(members.call(1, "POST", "/init", "")).isEqualTo("200 ");
+  }
+
+  @Test
+  void aMemberMovesToASecretAndAnotherWithoutItIsRefused() throws Exception {
+    SecretFile.create(directory.resolve("cluster.secret"));
+    Map<String, String> moving =
+        Map.of("RAFTWIRE_SECRET_FILE", "cluster.secret", "RAFTWIRE_ALLOW_UNAUTHENTICATED", "true");
+    String secure = members.urls.get(1).replace("http:", "https:");
+    members.start(1, members.urls.get(0), moving);
+    members.start(2, members.urls.get(1), moving);
+    members.found();
+    succeed(2, "GET", "/lines", "");
+    members.kill(2);
+    members.start(2, secure, moving);
+
+    assertThat(succeed(2, "PUT", "/members/2/url", secure)).contains(secure);
+    succeed(1, "POST", "/lines", "hello");
+    assertThat(succeed(2, "GET", "/lines", "")).contains("hello");
+    members.start(3);
+    await()
+        .atMost(Members.PATIENCE)
+        .until(() -> members.output(3).contains("cannot authenticate with https:"));
   }
 
   @Test

@@ -54,8 +54,11 @@ public final class Members implements AutoCloseable {
   }
 
   public void start(int id) throws IOException {
-    running.put(
-        id,
+    start(id, urls.get(id - 1), Map.of());
+  }
+
+  void start(int id, String url, Map<String, String> environment) throws IOException {
+    ProcessBuilder builder =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx96m",
@@ -65,14 +68,15 @@ public final class Members implements AutoCloseable {
                 System.getProperty("java.class.path"),
                 Main.class.getName(),
                 "" + id,
-                urls.get(id - 1),
+                url,
                 "" + ports.get(id - 1),
                 String.join(",", founders))
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .redirectOutput(
-                ProcessBuilder.Redirect.appendTo(directory.resolve(id + ".log").toFile()))
-            .start());
+                ProcessBuilder.Redirect.appendTo(directory.resolve(id + ".log").toFile()));
+    builder.environment().putAll(environment);
+    running.put(id, builder.start());
   }
 
   /** Founds the cluster on member 1, once that serves requests. */

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.snippets;
 
+import io.raftwire.http.tls.SecretFile;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -66,12 +67,21 @@ class ComposingGuideTest {
             block("VirtualTimeScheduler"));
   }
 
-  @Test
-  void eachRunOfTheProgramAddsToTheSum() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void eachRunOfTheProgramAddsToTheSum(boolean withSecret) throws Exception {
     String data = directory.resolve("tally-").toString().replace('\\', '/');
     String program = block("class Tally").replace("\"tally-", '"' + data);
     for (int id = 1; id <= 3; id++) {
       program = program.replace("http://127.0.0.1:700" + id, Ports.freeUrl());
+    }
+    if (withSecret) {
+      SecretFile.create(Path.of(data + "secret"));
+      program =
+          program
+              .replace("// Between machines: ", "")
+              .replace("cluster.secret", data + "secret")
+              .replace("http://", "https://");
     }
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     PrintStream console = System.out;

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.snippets;
 
+import io.raftwire.http.tls.SecretFile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -58,6 +59,7 @@ class TransportGuideTest {
       """
       import io.raftwire.*;
       import io.raftwire.http.config.RaftHttpConfig;
+      import io.raftwire.http.tls.PeerTls;
       import io.raftwire.raftpb.*;
       import java.nio.file.Path;
       import java.time.Duration;
@@ -89,8 +91,9 @@ class TransportGuideTest {
 
   @TempDir private Path directory;
 
-  private final PeerUrls localUrls = PeerUrls.of(Ports.freeUrl());
-  private final PeerUrls peerUrls = PeerUrls.of(Ports.freeUrl());
+  private PeerUrls localUrls = PeerUrls.of(Ports.freeUrl());
+  private PeerUrls peerUrls = PeerUrls.of(Ports.freeUrl());
+  private PeerTls tls;
   private final List<RaftTransport> transports = new CopyOnWriteArrayList<>();
   private final Queue<String> printed = new ConcurrentLinkedQueue<>();
   private final AtomicLong arrived = new AtomicLong();
@@ -125,6 +128,11 @@ class TransportGuideTest {
 
   @Test
   void theReadmesTransportSendsAndReceives() throws Exception {
+    Path secret = directory.resolve("cluster.secret");
+    SecretFile.create(secret);
+    tls = PeerTls.fromSecret(secret);
+    localUrls = PeerUrls.of("https://127.0.0.1:" + Ports.free());
+    peerUrls = PeerUrls.of("https://127.0.0.1:" + Ports.free());
     flood(create(TWO, 0x1000, peerUrls), ONE);
     // The peer connects while the main thread is delayed after the start.
     String delay =
@@ -134,8 +142,8 @@ class TransportGuideTest {
         "README.md",
         "The transport",
         code ->
-            code.replace("http://10.0.0.1:2380", localUrls.toString())
-                .replace("http://10.0.0.2:2380", peerUrls.toString())
+            code.replace("https://10.0.0.1:2380", localUrls.toString())
+                .replace("https://10.0.0.2:2380", peerUrls.toString())
                 .replace("transport.start().block();", "transport.start().block();" + delay));
 
     awaitTraffic("MsgBulkPayload", 10_000);
@@ -182,13 +190,12 @@ class TransportGuideTest {
   }
 
   private RaftTransport create(MemberId id, long cluster, PeerUrls urls) {
-    RaftTransport transport =
-        RaftHttpTransport.create(
+    RaftHttpConfig.Builder config =
             RaftHttpConfig.builder(id, ClusterId.of(cluster))
                 .listenUrls(urls)
                 .drainTimeout(Duration.ZERO)
-                .snapshotStore((snapshot, body) -> body.map(ByteBuf::release).count())
-                .build());
+                .snapshotStore((snapshot, body) -> body.map(ByteBuf::release).count());
+    RaftTransport transport = RaftHttpTransport.create((tls == null ? config : config.tls(tls)).build());
     transports.add(transport);
     return transport;
   }

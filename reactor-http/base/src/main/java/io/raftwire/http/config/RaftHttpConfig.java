@@ -237,7 +237,7 @@ public final class RaftHttpConfig {
 
     /**
      * Sets the TLS settings for {@code https} URLs, such as {@link PeerTls#fromSecret}. If they
-     * require client certificates, the transport neither listens on nor dials a URL without TLS.
+     * require client certificates, the transport neither serves nor dials a URL without TLS.
      */
     public Builder tls(PeerTls tls) {
       this.tls = Objects.requireNonNull(tls, "tls");
@@ -414,7 +414,7 @@ public final class RaftHttpConfig {
             throw new IllegalArgumentException(
                 "listen URL: "
                     + url
-                    + " (expected: http, or TLS with a server certificate or a secret)");
+                    + " (expected: http, or TLS with a server certificate); one secret gives that: tls(PeerTls.fromSecret(file))");
           }
         }
       }

@@ -190,6 +190,7 @@ class SocketOwnershipTest {
     TestPeer.Tls tls = new Certificates(directory).issue(false);
     return RaftHttpConfig.builder(MemberId.of(1), ClusterId.of(1))
         .tls(PeerTls.fromPem(tls.certificate(), tls.key()).trustedCa(tls.ca()).build())
+        .allowUnauthenticated(true) // It dials both schemes.
         .linkTimeout(Duration.ofDays(1))
         .drainTimeout(Duration.ZERO);
   }

@@ -170,7 +170,7 @@ class TlsTest {
   }
 
   @Test
-  void openStreamsStayWhenTheFilesChange() throws Exception {
+  void openStreamsStayWhenTheFilesChangeUntilTheirPeerIsRevoked() throws Exception {
     PemDirectory files = files(member).writeCrls(revocationList(ca));
     PeerTls tls =
         files
@@ -199,13 +199,16 @@ class TlsTest {
       Optional<Instant> oneSince = one.transport().peer(two.id()).activeSince();
       Optional<Instant> twoSince = two.transport().peer(one.id()).activeSince();
       Object before = tls.current();
-      files.writeCrls(revocationList(ca, member));
+      files.writeCrls(revocationList(ca, elsewhere));
       await().atMost(WAIT).until(() -> tls.current() != before);
       one.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, 1));
       one.transport().offer(Sample.append(1, 2, 1, 100));
       await().atMost(WAIT).until(() -> two.inbound().size() == 2);
       assertThat(one.transport().peer(two.id()).activeSince()).isEqualTo(oneSince);
       assertThat(two.transport().peer(one.id()).activeSince()).isEqualTo(twoSince);
+
+      files.writeCrls(revocationList(ca, member));
+      await().atMost(WAIT).until(() -> !one.active(two) && !two.active(one));
     }
   }
 

@@ -21,8 +21,9 @@ public final class TlsFailures {
   // The JDK and BoringSSL report these only in their messages.
   private static final Pattern NO_CERTIFICATE =
       Pattern.compile("Empty client certificate chain|PEER_DID_NOT_RETURN_A_CERTIFICATE");
+  // Netty's BoringSSL sends internal_error for a certificate that it does not trust.
   private static final Pattern ALERT =
-      Pattern.compile("(?i)alert.*(certificate_[a-z]+|(bad|unsupported)_certificate|unknown_ca)");
+      Pattern.compile("(?i)alert.*(certificate_[a-z]+|(bad|unsupported)_certificate|unknown_ca|internal_error)");
 
   private TlsFailures() {}
 

@@ -25,19 +25,16 @@ record Exposure(RaftHttpConfig config, boolean peerPort) {
 
   /** Returns why a listener must not stay bound, or empty if it may. */
   Optional<String> refuseListener(PeerUrl url, SocketAddress bound) {
-    if (config.allowsUnauthenticated() || (url.secure() && config.hasMutualTls())) {
+    if (config.allowsUnauthenticated()
+        || isLocal(bound)
+        || (url.secure() && config.hasMutualTls())) {
       return Optional.empty();
     }
-    if (config.hasMutualTls()) {
-      return Optional.of(
-          "the URL has no TLS, but tls requires client certificates; use https, or set"
-              + " allowUnauthenticated(true) while a running cluster moves to TLS");
-    }
-    return isLocal(bound)
-        ? Optional.empty()
-        : Optional.of(
-            "other machines could reach %s without authentication; %s"
-                .formatted(Listeners.text(bound), remedy()));
+    String remedy =
+        config.hasMutualTls() ? "the URL has no TLS, so use https; " + TRUSTED_NETWORK : remedy();
+    return Optional.of(
+        "other machines could reach %s without authentication; %s"
+            .formatted(Listeners.text(bound), remedy));
   }
 
   /**
