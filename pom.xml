@@ -96,9 +96,10 @@
     <nullaway.jspecifyMode>false</nullaway.jspecifyMode>
 
     <lint.exclusions />
-    <!-- Error Prone needs minutes for the tests, so it checks them only in the profile "extended".
-         Otherwise it is not even loaded; the repeated -Werror only avoids an empty argument. -->
+    <!-- Error Prone needs minutes for the tests, so it checks them only in the profiles "new-tests" and
+         "extended". Otherwise it is not even loaded; the repeated -Werror only avoids an empty argument. -->
     <test.errorProne>-Werror</test.errorProne>
+    <test.errorProne.plugin>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -Xep:UnnecessaryLambda:OFF -Xep:ArgumentSelectionDefectChecker:OFF -Xep:LoopOverCharArray:OFF -Xep:NullAway:OFF</test.errorProne.plugin>
 
     <surefire.version>3.6.1</surefire.version>
 
@@ -834,47 +835,6 @@
         </plugins>
       </build>
     </profile>
-    <!-- Compares the API with a released version: mvn verify -Dapi.baseline=0.1.0 -->
-    <profile>
-      <id>api</id>
-      <activation>
-        <property>
-          <name>api.baseline</name>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.github.siom79.japicmp</groupId>
-            <artifactId>japicmp-maven-plugin</artifactId>
-            <version>0.27.0</version>
-            <configuration>
-              <oldVersion>
-                <dependency>
-                  <groupId>${project.groupId}</groupId>
-                  <artifactId>${project.artifactId}</artifactId>
-                  <version>${api.baseline}</version>
-                </dependency>
-              </oldVersion>
-              <parameter>
-                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-                <excludes>
-                  <exclude>*.internal</exclude>
-                  <exclude>@io.raftwire.InternalApi</exclude>
-                </excludes>
-              </parameter>
-            </configuration>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <!-- Tests the libraries with the newest versions. Their messages stay those of the oldest protoc. -->
     <profile>
       <id>newest</id>
@@ -961,13 +921,26 @@
         <test.excluded.interop>none</test.excluded.interop>
       </properties>
     </profile>
+    <!-- With analysis: Error Prone for the test sources that -Dtest.new=PATH|PATH names.
+         The profile "extended" comes later, so that it wins. -->
+    <profile>
+      <id>new-tests</id>
+      <activation>
+        <property>
+          <name>test.new</name>
+        </property>
+      </activation>
+      <properties>
+        <test.errorProne>${test.errorProne.plugin} -XepExcludedPaths:(?!.*/(${test.new})$).*</test.errorProne>
+      </properties>
+    </profile>
     <!-- With long and interop: also the tests for which CI has no time. See .ci/release-tests. -->
     <profile>
       <id>extended</id>
       <properties>
         <test.excluded.extended>none</test.excluded.extended>
         <test.timeoutSeconds>10800</test.timeoutSeconds>
-        <test.errorProne>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -Xep:UnnecessaryLambda:OFF -Xep:ArgumentSelectionDefectChecker:OFF -Xep:LoopOverCharArray:OFF -Xep:NullAway:OFF</test.errorProne>
+        <test.errorProne>${test.errorProne.plugin}</test.errorProne>
       </properties>
     </profile>
     <!-- Etcd's own end-to-end tests, against ours. They take half an hour, and want a quiet machine. -->

@@ -28,6 +28,9 @@ jobs:
           apt-get install -y -qq --no-install-recommends ca-certificates curl gcc git libc6-dev openjdk-17-jdk-headless procps
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
+        with:
+          # .ci/run compares with the commit of the latest release.
+          fetch-depth: 0
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
