@@ -117,7 +117,8 @@ class ApiBreaks {
 
   private void addBehavior(String prefix, JApiBehavior behavior) {
     List<JApiParameter> parameters = behavior.getParameters();
-    String name = parameters.stream().map(JApiParameter::getType).collect(joining(",", prefix + "(", ")"));
+    String name =
+        parameters.stream().map(JApiParameter::getType).collect(joining(",", prefix + "(", ")"));
     add(name, behavior);
     parameters.forEach(parameter -> add(name, parameter));
     if (behavior instanceof JApiMethod method) {
