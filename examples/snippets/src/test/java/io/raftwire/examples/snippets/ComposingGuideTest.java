@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.snippets;
 
-import io.raftwire.http.tls.SecretFile;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.http.tls.SecretFile;
 import io.raftwire.testkit.Ports;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -2,9 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.snippets;
 
-import io.raftwire.raft.node.StateMachine;
-import java.nio.file.Files;
-import java.io.IOException;
 import com.google.protobuf.ByteString;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
@@ -22,9 +19,11 @@ import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.Queryable;
 import io.raftwire.raft.node.RaftNode;
-import io.raftwire.raft.node.SimpleStateMachine;
+import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.storage.DiskStorage;
 import io.raftwire.testkit.Retries;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

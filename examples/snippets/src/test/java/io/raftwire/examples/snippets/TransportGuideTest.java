@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.snippets;
 
-import io.raftwire.http.tls.SecretFile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,6 +14,8 @@ import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.http.tls.PeerTls;
+import io.raftwire.http.tls.SecretFile;
 import io.raftwire.raftpb.Message;
 import io.raftwire.testkit.Ports;
 import java.io.IOException;
@@ -191,11 +192,12 @@ class TransportGuideTest {
 
   private RaftTransport create(MemberId id, long cluster, PeerUrls urls) {
     RaftHttpConfig.Builder config =
-            RaftHttpConfig.builder(id, ClusterId.of(cluster))
-                .listenUrls(urls)
-                .drainTimeout(Duration.ZERO)
-                .snapshotStore((snapshot, body) -> body.map(ByteBuf::release).count());
-    RaftTransport transport = RaftHttpTransport.create((tls == null ? config : config.tls(tls)).build());
+        RaftHttpConfig.builder(id, ClusterId.of(cluster))
+            .listenUrls(urls)
+            .drainTimeout(Duration.ZERO)
+            .snapshotStore((snapshot, body) -> body.map(ByteBuf::release).count());
+    RaftTransport transport =
+        RaftHttpTransport.create((tls == null ? config : config.tls(tls)).build());
     transports.add(transport);
     return transport;
   }

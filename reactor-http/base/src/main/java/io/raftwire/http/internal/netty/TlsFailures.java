@@ -23,7 +23,8 @@ public final class TlsFailures {
       Pattern.compile("Empty client certificate chain|PEER_DID_NOT_RETURN_A_CERTIFICATE");
   // Netty's BoringSSL sends internal_error for a certificate that it does not trust.
   private static final Pattern ALERT =
-      Pattern.compile("(?i)alert.*(certificate_[a-z]+|(bad|unsupported)_certificate|unknown_ca|internal_error)");
+      Pattern.compile(
+          "(?i)alert.*(certificate_[a-z]+|(bad|unsupported)_certificate|unknown_ca|internal_error)");
 
   private TlsFailures() {}
 
