@@ -6,16 +6,20 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.raftwire.http.tls.internal.AllowedNames;
+import io.raftwire.http.tls.internal.Pem;
+import io.raftwire.http.tls.internal.PemFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.PrivateKey;
+import java.security.KeyStore.PrivateKeyEntry;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import javax.net.ssl.KeyManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,12 +62,18 @@ record PemFiles(
     if (last != null && last.files().equals(files)) {
       return last;
     }
-    X509Certificate[] chain = own.certificates();
-    PrivateKey privateKey = Pem.read(secret, chain[0].getPublicKey());
-    X509Certificate[] clientChain = dialing.certificates();
-    PrivateKey clientPrivateKey = Pem.read(dialingSecret, clientChain[0].getPublicKey());
+    PrivateKeyEntry identity = Pem.keyAndChain(own, secret);
+    PrivateKeyEntry clientIdentity = Pem.keyAndChain(dialing, dialingSecret);
+    X509Certificate[] chain = (X509Certificate[]) identity.getCertificateChain();
+    X509Certificate[] clientChain = (X509Certificate[]) clientIdentity.getCertificateChain();
     X509Certificate[] authorities = ca == null ? new X509Certificate[0] : ca.certificates();
-    X509CRL[] revoked = crl == null ? new X509CRL[0] : crl.revocationLists(authorities);
+    // A list applies in whichever file it is.
+    X509CRL[] revoked =
+        files.stream()
+            .filter(Objects::nonNull)
+            .flatMap(file -> file.revocationLists(authorities, file.equals(crl)).stream())
+            .distinct()
+            .toArray(X509CRL[]::new);
     SslProvider provider =
         PeerTls.providerFor(
             Stream.of(chain, clientChain, authorities).flatMap(Stream::of).toList());
@@ -72,17 +82,15 @@ record PemFiles(
       if (clientAuth) {
         peers.warmUp(chain);
       }
-      SslContextBuilder server = SslContextBuilder.forServer(privateKey, chain);
+      KeyManagerFactory keys = Pem.keyManagers(identity);
+      SslContextBuilder server = SslContextBuilder.forServer(keys);
       SslContextBuilder client = SslContextBuilder.forClient();
       for (SslContextBuilder context : List.of(server, client)) {
-        // The key store is only in memory, and PKCS12 would derive a key from its empty password
-        // with 10,000 hashes, to store the key and again to read it.
-        context.keyStoreType("JKS").sslProvider(provider);
-        settings.accept(context);
+        settings.accept(context.sslProvider(provider));
         context.trustManager(peers);
       }
-      server.keyManager(privateKey, chain);
-      client.keyManager(clientPrivateKey, clientChain);
+      server.keyManager(keys);
+      client.keyManager(Pem.keyManagers(clientIdentity));
       server.clientAuth(clientAuth ? ClientAuth.REQUIRE : ClientAuth.NONE);
       List<X509Certificate> paths =
           Stream.of(chain, clientChain).map(peers::path).flatMap(List::stream).toList();

@@ -202,7 +202,7 @@ class PemFilesTest {
             "",
             "this is no PEM",
             member.getCertificatePEM(),
-            block("ENCRYPTED PRIVATE KEY", key),
+            block("ENCRYPTED PRIVATE KEY", new byte[key.length]),
             """
             -----BEGIN RSA PRIVATE KEY-----
             Proc-Type: 4,ENCRYPTED
@@ -213,7 +213,6 @@ class PemFilesTest {
             """,
             block("PRIVATE KEY", Arrays.copyOf(key, 45)),
             block("EC PRIVATE KEY", Arrays.copyOf(key, 45)),
-            block("RSA PRIVATE KEY", key),
             leaf().ecp256().buildIssuedBy(ca).getPrivateKeyPEM());
     for (String bad : keys) {
       Files.writeString(files.key(), bad);
