@@ -2,15 +2,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.raftwire.http.tls.internal.Pem;
+import io.raftwire.http.tls.internal.PemFile;
+import io.raftwire.internal.LogLimiter;
+import io.raftwire.internal.file.DurableFiles;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -43,7 +49,7 @@ class ArchitectureTest {
       store.lease rpc.grpc
       store.mvcc store.auth store.membership store.bolt store.wal rpc
       store.backend testing
-      protocol util
+      protocol
       """
           .lines()
           .map(line -> List.of(line.split(" ")))
@@ -96,15 +102,24 @@ class ArchitectureTest {
   }
 
   @Test
-  void usesOnlyThePublicApiOfTheLibraries() {
-    forbid(List.of(".."), "io.raftwire..internal..", "io.raftwire.testing..");
+  void usesOnlyThePublicApiOfTheLibrariesAndTheirSharedHelpers() {
+    DescribedPredicate<JavaClass> helpers =
+        JavaClass.Predicates.belongToAnyOf(
+            DurableFiles.class, LogLimiter.class, Pem.class, PemFile.class);
+    forbid(List.of(".."), "io.raftwire.testing..");
+    noClasses()
+        .should()
+        .dependOnClassesThat(
+            JavaClass.Predicates.resideInAPackage("io.raftwire..internal..").and(not(helpers)))
+        .check(CLASSES);
     noClasses()
         .should()
         .dependOnClassesThat(
             JavaClass.Predicates.resideInAPackage("io.raftwire.http.*..")
                 .and(
                     JavaClass.Predicates.resideOutsideOfPackages(
-                        "io.raftwire.http.config", "io.raftwire.http.tls")))
+                        "io.raftwire.http.config", "io.raftwire.http.tls"))
+                .and(not(helpers)))
         .check(CLASSES);
   }
 

@@ -8,13 +8,15 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.raftwire.examples.etcd.cli.PeerTlsOptions;
-import io.raftwire.examples.etcd.util.Pem;
 import io.raftwire.examples.learner.cluster.EtcdApi;
+import io.raftwire.http.tls.internal.Pem;
+import io.raftwire.http.tls.internal.PemFile;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -115,18 +117,28 @@ final class EndpointOptions {
         SslContextBuilder.forClient()
             .sslProvider(SslProvider.JDK)
             .applicationProtocolConfig(HTTP_2);
-    if (cert != null && key != null) {
-      X509Certificate[] chain = Pem.certificates("--cert-file", cert);
-      builder.keyManager(Pem.privateKey("--key-file", key, chain[0].getPublicKey()), chain);
-    }
-    if (ca != null) {
-      builder.trustManager(Pem.certificates("--trusted-ca-file", ca));
-    }
     try {
+      if (cert != null && key != null) {
+        builder.keyManager(
+            Pem.keyManagers(Pem.keyAndChain(read("--cert-file", cert), read("--key-file", key))));
+      }
+      if (ca != null) {
+        builder.trustManager(read("--trusted-ca-file", ca).certificates());
+      }
       return builder.build();
-    } catch (SSLException e) {
+    } catch (IOException | GeneralSecurityException e) {
       throw new IllegalArgumentException("--cert-file " + cert + ": " + e.getMessage(), e);
     }
+  }
+
+  /** Refuses a revocation list, because it would have no effect on the endpoints. */
+  private static PemFile read(String option, Path path) {
+    PemFile file = PemFile.read(option, path);
+    if (!file.revocationLists(new X509Certificate[0], false).isEmpty()) {
+      throw new IllegalArgumentException(
+          option + ": " + path + " (expected: no revocation list; only peers are checked for one)");
+    }
+    return file;
   }
 
   private boolean https() {

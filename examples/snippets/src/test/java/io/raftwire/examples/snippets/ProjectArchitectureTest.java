@@ -7,6 +7,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnit;
@@ -79,6 +80,14 @@ class ProjectArchitectureTest {
           .flatMap(location -> ModuleFinder.of(Path.of(URI.create(location))).findAll().stream())
           .toList();
 
+  /** The etcd example and the learner ship with the libraries, so they need no copies of these. */
+  private static final Set<String> SHARED_HELPERS =
+      Set.of(
+          "io.raftwire.http.tls.internal.Pem",
+          "io.raftwire.http.tls.internal.PemFile",
+          "io.raftwire.internal.LogLimiter",
+          "io.raftwire.internal.file.DurableFiles");
+
   @Test
   void noTwoLibraryClassesShareAName() throws IOException {
     List<String> classes = new ArrayList<>();
@@ -97,12 +106,15 @@ class ProjectArchitectureTest {
   @Test
   void noExampleNamesAPackageThatIsNotExported() throws IOException {
     Set<String> hidden = hiddenPackages();
-    Pattern qualified = Pattern.compile("\\b(io\\.raftwire(?:\\.[a-z]\\w*)*)\\.[A-Z*]");
+    Pattern qualified = Pattern.compile("\\b(io\\.raftwire(?:\\.[a-z]\\w*)*)\\.[A-Z*]\\w*");
     List<Path> sources = mainSources("examples");
     assertThat(sources).hasSizeGreaterThan(100);
     for (Path source : sources) {
-      assertThat(qualified.matcher(Files.readString(source)).results().map(name -> name.group(1)))
+      boolean shares = source.toUri().getPath().matches(".*/examples/(etcd|learner)/src/.*");
+      assertThat(qualified.matcher(Files.readString(source)).results())
           .as(source.toString())
+          .filteredOn(name -> !(shares && SHARED_HELPERS.contains(name.group())))
+          .map(name -> name.group(1))
           .noneMatch(hidden::contains);
     }
   }
@@ -120,11 +132,16 @@ class ProjectArchitectureTest {
                         && !location.contains("-tests.jar")
                         && !location.contains("pb/"))
             .importPackages("io.raftwire.examples");
+    DescribedPredicate<JavaClass> internal =
+        describe("are not exported", type -> hidden.contains(type.getPackageName()));
+    DescribedPredicate<JavaClass> unshared =
+        describe("are not shared", type -> !SHARED_HELPERS.contains(type.getName()));
+    noClasses().should().dependOnClassesThat(internal.and(unshared)).check(examples);
     noClasses()
+        .that()
+        .resideOutsideOfPackages("io.raftwire.examples.etcd..", "io.raftwire.examples.learner..")
         .should()
-        .dependOnClassesThat(
-            describe(
-                "are not exported", (JavaClass type) -> hidden.contains(type.getPackageName())))
+        .dependOnClassesThat(internal)
         .check(examples);
   }
 

@@ -6,8 +6,9 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.raftwire.examples.etcd.rpc.server.ApiServer;
-import io.raftwire.examples.etcd.util.Pem;
 import io.raftwire.http.tls.PeerTls;
+import io.raftwire.http.tls.internal.Pem;
+import io.raftwire.http.tls.internal.PemFile;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -65,8 +66,10 @@ final class AutoTlsOptions {
       return null;
     }
     SelfSigned selfSigned = selfSigned(dataDir, "peer", hosts);
-    X509Certificate[] chain = Pem.certificates("--peer-auto-tls", selfSigned.certificate());
-    PrivateKey key = Pem.privateKey("--peer-auto-tls", selfSigned.key(), chain[0].getPublicKey());
+    X509Certificate[] chain =
+        PemFile.read("--peer-auto-tls", selfSigned.certificate()).certificates();
+    PrivateKey key =
+        Pem.privateKey(PemFile.read("--peer-auto-tls", selfSigned.key()), chain[0].getPublicKey());
     SslContextBuilder server = SslContextBuilder.forServer(key, chain);
     // etcd generates P-521 keys, whose signatures BoringSSL cannot verify.
     SslContextBuilder client =

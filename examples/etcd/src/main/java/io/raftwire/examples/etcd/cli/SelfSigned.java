@@ -3,7 +3,7 @@
 package io.raftwire.examples.etcd.cli;
 
 import io.netty.util.NetUtil;
-import io.raftwire.examples.etcd.util.DurableFiles;
+import io.raftwire.internal.file.DurableFiles;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.math.BigInteger;

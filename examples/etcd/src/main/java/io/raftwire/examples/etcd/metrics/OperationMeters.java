@@ -9,7 +9,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.store.apply.StoreRecorder;
-import io.raftwire.examples.etcd.util.LogLimiter;
+import io.raftwire.internal.LogLimiter;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,7 +18,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /** Counts and times a store's operations (etcd's mvcc/metrics.go and txn/metrics.go). */
 final class OperationMeters implements StoreRecorder {
@@ -120,12 +119,8 @@ final class OperationMeters implements StoreRecorder {
     boolean slow = took.compareTo(slowApplyThreshold) > 0;
     slowApplyTotal.increment(slow ? 1 : 0);
     if (slow && warm) {
-      logLimiter.log(
-          log,
-          Level.WARN,
-          "apply request took too long: {}, {} ms",
-          series.operation(),
-          took.toMillis());
+      logLimiter.warn(
+          log, "apply request took too long: {}, {} ms", series.operation(), took.toMillis());
     }
   }
 

@@ -11,9 +11,9 @@ import io.raftwire.TransportFactory;
 import io.raftwire.examples.etcd.store.apply.EtcdStore;
 import io.raftwire.examples.etcd.store.apply.Outcome;
 import io.raftwire.examples.etcd.store.apply.Rules;
-import io.raftwire.examples.etcd.util.DurableFiles;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.spi.DirectoryLock;
 import io.raftwire.raft.node.spi.ForeignCluster;
@@ -95,7 +95,7 @@ public final class Assembly {
   public static DirectoryLock lock(Path dataDir) {
     try {
       DurableFiles.createDirectories(dataDir);
-      if (DurableFiles.isShared(dataDir)) { // As in etcd, it keeps its mode.
+      if (StoreDirectory.isShared(dataDir)) { // As in etcd, it keeps its mode.
         log.warn(
             "directory {} has the permissions {} (recommended: rwx------)",
             dataDir,

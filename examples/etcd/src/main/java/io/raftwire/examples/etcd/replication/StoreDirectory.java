@@ -2,11 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.replication;
 
-import io.raftwire.examples.etcd.util.DurableFiles;
+import io.raftwire.internal.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,11 +32,18 @@ final class StoreDirectory {
     restrict(current);
   }
 
+  /** Returns whether users other than the owner have any POSIX permission on a path. */
+  static boolean isShared(Path path) throws IOException {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix")
+        && !PosixFilePermissions.fromString("rwx------")
+            .containsAll(Files.getPosixFilePermissions(path));
+  }
+
   /** Protects the keys, password hashes and tokens in files that have default permissions. */
   private static void restrict(Path directory) throws IOException {
-    if (DurableFiles.isShared(directory)) {
+    if (isShared(directory)) {
       try {
-        DurableFiles.makePrivate(directory);
+        DurableFiles.makePrivate(directory, true);
       } catch (FileSystemException e) {
         // Such as a volume that belongs to another user.
         log.warn("directory {} remains accessible to other users: {}", directory, e.toString());

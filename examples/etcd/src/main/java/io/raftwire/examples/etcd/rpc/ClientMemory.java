@@ -5,7 +5,7 @@ package io.raftwire.examples.etcd.rpc;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdException;
-import io.raftwire.examples.etcd.util.LogLimiter;
+import io.raftwire.internal.LogLimiter;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Comparator;
@@ -83,7 +83,7 @@ public final class ClientMemory {
     this.maxDataBytes = heapBytes / 8;
     this.maxConnections = maxConnections;
     this.nanoTime = nanoTime;
-    this.logLimiter = new LogLimiter(Duration.ofMinutes(1), nanoTime);
+    this.logLimiter = new LogLimiter(1, Duration.ofMinutes(1), nanoTime);
   }
 
   /** Derives the limits from this process's maximum heap size and file descriptor limit. */

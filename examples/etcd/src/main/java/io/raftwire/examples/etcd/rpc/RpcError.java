@@ -7,13 +7,12 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdError.Status;
 import io.raftwire.examples.etcd.protocol.EtcdException;
-import io.raftwire.examples.etcd.util.LogLimiter;
+import io.raftwire.internal.LogLimiter;
 import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 import reactor.core.publisher.Mono;
 import reactor.netty.NettyOutbound;
 import reactor.netty.channel.AbortedException;
@@ -49,7 +48,7 @@ public record RpcError(Status status, String text) {
       // The client's fault, and the codec has reset its stream.
       return new RpcError(Status.INTERNAL, String.valueOf(error.getMessage()));
     }
-    logLimiter.log(log, Level.ERROR, "A call failed with an internal error", error);
+    logLimiter.error(log, "A call failed with an internal error", error);
     return new RpcError(Status.INTERNAL, "internal error");
   }
 

@@ -32,7 +32,7 @@ import io.raftwire.examples.etcd.etcdserverpb.StatusResponse;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.rpc.client.GrpcClient;
 import io.raftwire.examples.etcd.rpc.client.RefusedException;
-import io.raftwire.examples.etcd.util.DurableFiles;
+import io.raftwire.internal.file.DurableFiles;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -8,11 +8,10 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.raftwire.examples.etcd.util.LogLimiter;
+import io.raftwire.internal.LogLimiter;
 import java.nio.channels.ClosedChannelException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /** Logs the cause of failed TLS handshakes, such as an untrusted client certificate. */
 final class RefusedHandshakes extends ChannelInboundHandlerAdapter {
@@ -38,12 +37,8 @@ final class RefusedHandshakes extends ChannelInboundHandlerAdapter {
     }
     refused = true;
     if (!(handshake.cause() instanceof ClosedChannelException)) { // Probes disconnect immediately.
-      logLimiter.log(
-          log,
-          Level.WARN,
-          "refused {}: {}",
-          context.channel().remoteAddress(),
-          reason(handshake.cause()));
+      logLimiter.warn(
+          log, "refused {}: {}", context.channel().remoteAddress(), reason(handshake.cause()));
     }
   }
 

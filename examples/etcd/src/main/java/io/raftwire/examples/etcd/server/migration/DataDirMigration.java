@@ -10,7 +10,7 @@ import io.raftwire.examples.etcd.store.backend.Bucket;
 import io.raftwire.examples.etcd.store.bolt.BoltFile;
 import io.raftwire.examples.etcd.store.membership.Member;
 import io.raftwire.examples.etcd.store.wal.Wal;
-import io.raftwire.examples.etcd.util.DurableFiles;
+import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.spi.DirectoryLock;
 import io.raftwire.raftpb.HardState;

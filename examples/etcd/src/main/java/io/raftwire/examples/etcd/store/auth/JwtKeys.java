@@ -15,7 +15,8 @@ import com.nimbusds.jose.crypto.MACVerifier;
 import com.nimbusds.jose.crypto.RSASSASigner;
 import com.nimbusds.jose.crypto.RSASSAVerifier;
 import com.nimbusds.jose.crypto.opts.AllowWeakRSAKey;
-import io.raftwire.examples.etcd.util.Pem;
+import io.raftwire.http.tls.internal.Pem;
+import io.raftwire.http.tls.internal.PemFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,17 +71,17 @@ public final class JwtKeys {
         return new JwtKeys(algorithm, new MACSigner(secret), new MACVerifier(secret));
       }
       if (publicKey != null) {
-        PublicKey key = Pem.publicKey("pub-key", publicKey);
+        PublicKey key = Pem.publicKey(PemFile.read("pub-key", publicKey));
         return of(
             algorithm,
             key,
-            privateKey == null ? null : Pem.privateKey("priv-key", privateKey, key));
+            privateKey == null ? null : Pem.privateKey(PemFile.read("priv-key", privateKey), key));
       }
       if (privateKey == null) {
         throw new IllegalArgumentException(
             "pub-key=, priv-key= (expected: at least one file, as " + method + " needs it)");
       }
-      PrivateKey key = Pem.privateKey("priv-key", privateKey);
+      PrivateKey key = Pem.privateKey(PemFile.read("priv-key", privateKey), null);
       return of(algorithm, publicKey(key), key);
     } catch (JOSEException | GeneralSecurityException | IOException e) {
       throw new IllegalArgumentException(

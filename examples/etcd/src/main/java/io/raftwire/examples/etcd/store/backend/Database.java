@@ -4,7 +4,7 @@ package io.raftwire.examples.etcd.store.backend;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.examples.etcd.store.backend.Backend.Size;
-import io.raftwire.examples.etcd.util.DurableFiles;
+import io.raftwire.internal.file.DurableFiles;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -3,7 +3,7 @@
 package io.raftwire.examples.etcd.store.bolt;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.examples.etcd.util.DurableFiles;
+import io.raftwire.internal.file.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
