@@ -92,6 +92,8 @@ final class Endpoint {
     RaftHttpConfig.Builder config =
         RaftHttpConfig.builder(MemberId.of(id), ClusterId.of(1))
             .listenUrls(PeerUrls.of(localUrl))
+            // The rows without TLS also run between namespaces, and carry only generated data.
+            .allowUnauthenticated(!localUrl.startsWith("https"))
             .snapshotStore(DirectorySnapshotStore.open(directory.resolve("received")));
     if (work.get(0).equals("heartbeat") && work.size() > 1) {
       config.snapshotBytesPerSecond(Long.parseLong(work.get(1)));

@@ -26,6 +26,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.nio.file.StandardOpenOption;
+import java.util.Date;
+import org.bouncycastle.cert.jcajce.JcaX509v2CRLBuilder;
+import org.bouncycastle.operator.ContentSigner;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 class MainTest {
 
@@ -121,6 +128,19 @@ class MainTest {
 
     assertThat(result.code()).isEqualTo(1);
     assertThat(result.text()).contains("http://127.0.0.1:1", "expected: an etcd client URL");
+  }
+
+  @Test
+  void aRevocationListIsNotIgnoredForTheEndpoints() throws Exception {
+    X509Bundle ca = new CertificateBuilder().subject("CN=ca").setIsCertificateAuthority(true).buildSelfSigned();
+    ContentSigner signer = new JcaContentSignerBuilder("SHA256withECDSA").build(ca.getKeyPair().getPrivate());
+    byte[] list = new JcaX509v2CRLBuilder(ca.getCertificate(), new Date()).build(signer).getEncoded();
+    Path file = Files.write(directory.resolve("ca.der"), ca.getCertificate().getEncoded());
+    Files.write(file, list, StandardOpenOption.APPEND);
+
+    Result result = run("--endpoints=https://127.0.0.1:1", "--data-dir=" + directory, "--trusted-ca-file=" + file);
+
+    assertThat(result.text()).contains(file + " (expected: no revocation list");
   }
 
   @Test

@@ -9,6 +9,10 @@ import io.raftwire.examples.etcd.rpc.server.ApiServer;
 import io.raftwire.http.tls.PeerTls;
 import io.raftwire.http.tls.internal.Pem;
 import io.raftwire.http.tls.internal.PemFile;
+import io.raftwire.PeerUrl;
+import io.raftwire.PeerUrls;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -85,6 +89,28 @@ final class AutoTlsOptions {
     } catch (SSLException e) {
       throw new StartupException("--peer-auto-tls: " + e.getMessage(), e);
     }
+  }
+
+  /**
+   * Refuses https URLs that other machines could reach. Call it if the flags require client
+   * certificates but name no certificate file, because a generated one comes without that check.
+   *
+   * @param prefix that of the port's flags
+   */
+  static void requireLocal(PeerUrls listen, String prefix) {
+    for (PeerUrl url : listen.urls()) {
+      if (url.secure() && url.socketPath().isEmpty() && !isLoopback(url.host())) {
+        throw new StartupException(
+            ("cannot listen on %1$s: client certificates would not be checked (expected:"
+                    + " %2$scert-file, or neither %2$sclient-cert-auth nor %2$strusted-ca-file)")
+                .formatted(url, prefix));
+      }
+    }
+  }
+
+  private static boolean isLoopback(String host) {
+    InetAddress address = new InetSocketAddress(host, 0).getAddress();
+    return address != null && address.isLoopbackAddress();
   }
 
   private SelfSigned selfSigned(Path dataDir, String kind, List<String> hosts) {

@@ -113,11 +113,11 @@ final class ClusterOptions {
     }
   }
 
-  private PeerUrls peerUrls() {
+  PeerUrls peerUrls() {
     return urls("--listen-peer-urls", listenPeerUrls.isEmpty() ? PEER_URL : listenPeerUrls);
   }
 
-  private PeerUrls clientUrls() {
+  PeerUrls clientUrls() {
     PeerUrls urls =
         urls("--listen-client-urls", listenClientUrls.isEmpty() ? CLIENT_URL : listenClientUrls);
     return listenClientHttpUrls == null

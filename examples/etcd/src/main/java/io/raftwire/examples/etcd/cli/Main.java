@@ -159,10 +159,12 @@ public final class Main {
         config.clientTls(forClients);
       }
       if (peerTls.requiresClientCert() && !peerTls.hasIdentity()) {
+        AutoTlsOptions.requireLocal(cluster.peerUrls(), "--peer-");
         log.warn("peers are not authenticated: that needs --peer-cert-file and https peer URLs");
       }
       if (clientTls.requiresClientCert()
           && !(clientTls.hasIdentity() && cluster.hasSecureClientUrl())) {
+        AutoTlsOptions.requireLocal(cluster.clientUrls(), "--");
         log.warn("client certificates are not checked: that needs --cert-file and https URLs");
       }
       return config.build();

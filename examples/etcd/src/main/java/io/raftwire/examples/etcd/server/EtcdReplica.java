@@ -100,11 +100,8 @@ public final class EtcdReplica {
   private EtcdReplica(ReplicaConfig config) throws IOException {
     RaftHttpConfig.Builder http =
         RaftHttpConfig.builder(config.id, config.cluster)
-            .listenUrls(config.listenUrls)
             .advertisedUrls(config.urls);
-    if (config.tls != null) {
-      http.tls(config.tls);
-    }
+    PeerPort.configure(http, config.listenUrls, config.tls);
     Map<MemberId, PeerUrls> known = new TreeMap<>();
     config.known.forEach((id, at) -> known.put(id, config.urlMapper.apply(at)));
     Versions versions = new Versions(config.tls);

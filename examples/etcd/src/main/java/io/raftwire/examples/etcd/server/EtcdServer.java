@@ -185,7 +185,6 @@ public final class EtcdServer {
       throws IOException {
     RaftHttpConfig.Builder http =
         RaftHttpConfig.builder(bootstrap.member(), bootstrap.cluster())
-            .listenUrls(config.listenPeerUrls)
             .advertisedUrls(config.advertisePeerUrls)
             .recorder(meters.transport());
     // The default is kept if it is larger, because other members may accept larger requests.
@@ -195,9 +194,7 @@ public final class EtcdServer {
                 .build()
                 .maxMessageBytes(),
             2L * config.maxEntryBytes()));
-    if (config.peerTls != null) {
-      http.tls(config.peerTls);
-    }
+    PeerPort.configure(http, config.listenPeerUrls, config.peerTls);
     return new Assembly(
         lock,
         http,

@@ -60,6 +60,15 @@ class MainTest {
   }
 
   @Test
+  void aGeneratedCertificateDoesNotOpenAPortThatShouldCheckClients() {
+    String data = "--data-dir=" + directory;
+    assertThat(errors(Map.of(), data, "--listen-peer-urls=https://0.0.0.0:0", "--peer-auto-tls", "--peer-client-cert-auth"))
+        .contains("cannot listen on https://0.0.0.0:0", "(expected: --peer-cert-file, or");
+    assertThat(errors(Map.of(), data, "--listen-client-urls=https://0.0.0.0:0", "--auto-tls", "--trusted-ca-file=ca.pem"))
+        .contains("cannot listen on https://0.0.0.0:0", "(expected: --cert-file, or");
+  }
+
+  @Test
   void flagsComeFromTheEnvironmentToo() {
     Map<String, String> environment =
         Map.of("ETCD_INITIAL_CLUSTER_STATE", "old", "ETCD_MAX_WALS", "3", "PATH", "/bin");
