@@ -4,6 +4,8 @@ package io.raftwire.examples.learner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
 import io.raftwire.examples.etcd.server.EtcdReplica;
 import io.raftwire.examples.etcd.testing.Ports;
 import io.raftwire.raft.node.spi.DirectoryLock;
@@ -15,10 +17,15 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.bouncycastle.cert.jcajce.JcaX509v2CRLBuilder;
+import org.bouncycastle.operator.ContentSigner;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,13 +33,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
-import io.netty.pkitesting.CertificateBuilder;
-import io.netty.pkitesting.X509Bundle;
-import java.nio.file.StandardOpenOption;
-import java.util.Date;
-import org.bouncycastle.cert.jcajce.JcaX509v2CRLBuilder;
-import org.bouncycastle.operator.ContentSigner;
-import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 class MainTest {
 
@@ -132,13 +132,20 @@ class MainTest {
 
   @Test
   void aRevocationListIsNotIgnoredForTheEndpoints() throws Exception {
-    X509Bundle ca = new CertificateBuilder().subject("CN=ca").setIsCertificateAuthority(true).buildSelfSigned();
-    ContentSigner signer = new JcaContentSignerBuilder("SHA256withECDSA").build(ca.getKeyPair().getPrivate());
-    byte[] list = new JcaX509v2CRLBuilder(ca.getCertificate(), new Date()).build(signer).getEncoded();
+    X509Bundle ca =
+        new CertificateBuilder().subject("CN=ca").setIsCertificateAuthority(true).buildSelfSigned();
+    ContentSigner signer =
+        new JcaContentSignerBuilder("SHA256withECDSA").build(ca.getKeyPair().getPrivate());
+    byte[] list =
+        new JcaX509v2CRLBuilder(ca.getCertificate(), new Date()).build(signer).getEncoded();
     Path file = Files.write(directory.resolve("ca.der"), ca.getCertificate().getEncoded());
     Files.write(file, list, StandardOpenOption.APPEND);
 
-    Result result = run("--endpoints=https://127.0.0.1:1", "--data-dir=" + directory, "--trusted-ca-file=" + file);
+    Result result =
+        run(
+            "--endpoints=https://127.0.0.1:1",
+            "--data-dir=" + directory,
+            "--trusted-ca-file=" + file);
 
     assertThat(result.text()).contains(file + " (expected: no revocation list");
   }

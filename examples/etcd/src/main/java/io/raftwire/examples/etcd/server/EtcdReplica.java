@@ -99,8 +99,7 @@ public final class EtcdReplica {
 
   private EtcdReplica(ReplicaConfig config) throws IOException {
     RaftHttpConfig.Builder http =
-        RaftHttpConfig.builder(config.id, config.cluster)
-            .advertisedUrls(config.urls);
+        RaftHttpConfig.builder(config.id, config.cluster).advertisedUrls(config.urls);
     PeerPort.configure(http, config.listenUrls, config.tls);
     Map<MemberId, PeerUrls> known = new TreeMap<>();
     config.known.forEach((id, at) -> known.put(id, config.urlMapper.apply(at)));

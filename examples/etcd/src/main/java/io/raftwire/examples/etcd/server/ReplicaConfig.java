@@ -55,7 +55,10 @@ public final class ReplicaConfig {
     return this;
   }
 
-  /** Sets the URLs to listen on for peer traffic. Default: the advertised URLs. Without mutual TLS, any client that reaches one can act as a member. With it, an http URL serves only TLS too. */
+  /**
+   * Sets the URLs to listen on for peer traffic. Default: the advertised URLs. Without mutual TLS,
+   * any client that reaches one can act as a member. With it, an http URL serves only TLS too.
+   */
   public ReplicaConfig listenUrls(PeerUrls listenUrls) {
     this.listenUrls = listenUrls;
     return this;

@@ -244,7 +244,11 @@ public final class ServerConfig {
       return this;
     }
 
-    /** Sets the URLs to listen on for peer traffic. Default: {@code http://localhost:2380}. Without mutual TLS, any client that reaches one has full control of the cluster. With it, an http URL serves only TLS too. */
+    /**
+     * Sets the URLs to listen on for peer traffic. Default: {@code http://localhost:2380}. Without
+     * mutual TLS, any client that reaches one has full control of the cluster. With it, an http URL
+     * serves only TLS too.
+     */
     public Builder listenPeerUrls(PeerUrls urls) {
       this.listenPeerUrls = urls;
       return this;

@@ -62,9 +62,21 @@ class MainTest {
   @Test
   void aGeneratedCertificateDoesNotOpenAPortThatShouldCheckClients() {
     String data = "--data-dir=" + directory;
-    assertThat(errors(Map.of(), data, "--listen-peer-urls=https://0.0.0.0:0", "--peer-auto-tls", "--peer-client-cert-auth"))
+    assertThat(
+            errors(
+                Map.of(),
+                data,
+                "--listen-peer-urls=https://0.0.0.0:0",
+                "--peer-auto-tls",
+                "--peer-client-cert-auth"))
         .contains("cannot listen on https://0.0.0.0:0", "(expected: --peer-cert-file, or");
-    assertThat(errors(Map.of(), data, "--listen-client-urls=https://0.0.0.0:0", "--auto-tls", "--trusted-ca-file=ca.pem"))
+    assertThat(
+            errors(
+                Map.of(),
+                data,
+                "--listen-client-urls=https://0.0.0.0:0",
+                "--auto-tls",
+                "--trusted-ca-file=ca.pem"))
         .contains("cannot listen on https://0.0.0.0:0", "(expected: --cert-file, or");
   }
 

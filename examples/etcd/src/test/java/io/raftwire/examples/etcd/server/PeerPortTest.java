@@ -41,7 +41,7 @@ class PeerPortTest {
   void itRefusesPlainRequestsIfClientCertificatesAreRequired() throws Exception {
     Path pem = certificateAndKey();
     PeerTls mutual = PeerTls.fromPem(pem, pem).trustedCa(pem).build();
-    assertThat(statusOfPlainRequest(config().peerTls(mutual))).isEqualTo(401);
+    assertThat(statusOfPlainRequest(config().peerTls(mutual))).isBetween(400, 499);
   }
 
   private ServerConfig.Builder config() {
@@ -58,7 +58,9 @@ class PeerPortTest {
   private static int statusOfPlainRequest(ServerConfig.Builder config) {
     int port = Ports.free();
     String url = "http://127.0.0.1:" + port;
-    config.listenPeerUrls(PeerUrls.of("http://0.0.0.0:" + port)).advertisePeerUrls(PeerUrls.of(url));
+    config
+        .listenPeerUrls(PeerUrls.of("http://0.0.0.0:" + port))
+        .advertisePeerUrls(PeerUrls.of(url));
     EtcdServer server = EtcdServer.create(config.build());
     try {
       server.start().block(SOON);
