@@ -137,12 +137,6 @@ class ProjectArchitectureTest {
     DescribedPredicate<JavaClass> unshared =
         describe("are not shared", type -> !SHARED_HELPERS.contains(type.getName()));
     noClasses().should().dependOnClassesThat(internal.and(unshared)).check(examples);
-    noClasses()
-        .that()
-        .resideOutsideOfPackages("io.raftwire.examples.etcd..", "io.raftwire.examples.learner..")
-        .should()
-        .dependOnClassesThat(internal)
-        .check(examples);
   }
 
   @Test

@@ -96,7 +96,7 @@ public record PemFile(String purpose, Path path, String text) {
       int before = all.size();
       CertificateException failure =
           new CertificateException(
-              block + " is damaged, or has unsupported content such as OpenSSL's trust settings");
+              block + " is damaged, or unsupported like PKCS#12 and OpenSSL's trust settings");
       // PKCS#7 may contain both.
       try {
         all.addAll(factory.generateCertificates(new ByteArrayInputStream(block.bytes())));
