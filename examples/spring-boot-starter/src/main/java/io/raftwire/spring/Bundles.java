@@ -15,8 +15,10 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLException;
-import org.jspecify.annotations.Nullable;
+import javax.net.ssl.X509KeyManager;
+import javax.net.ssl.X509TrustManager;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslOptions;
@@ -36,7 +38,9 @@ final class Bundles {
   /** Returns the TLS of a port, which is mutual if the bundle has a trust store. */
   static PeerTls member(SslBundles bundles, String name) {
     SslBundle bundle = bundles.getBundle(name);
-    PeerTls tls = PeerTls.of(context(bundle, true), context(bundle, false), certificates(bundle));
+    PeerTls tls =
+        PeerTls.of(context(bundle, true), context(bundle, false), certificates(bundle))
+            .withAuthorities(authorities(bundle));
     bundles.addBundleUpdateHandler(
         name,
         updated ->
@@ -46,46 +50,51 @@ final class Bundles {
 
   /** Returns the certificate chain of the bundle's key, or of all keys if it names none. */
   private static X509Certificate[] certificates(SslBundle bundle) {
-    return certificates(bundle.getStores().getKeyStore(), bundle.getKey().getAlias(), false)
-        .toArray(X509Certificate[]::new);
-  }
-
-  /**
-   * Returns the chains of a store's keys, and optionally its trusted certificates.
-   *
-   * @param selected the only alias to read, or null for all
-   */
-  private static List<X509Certificate> certificates(
-      @Nullable KeyStore store, @Nullable String selected, boolean trusted) {
+    KeyStore store = bundle.getStores().getKeyStore();
     if (store == null) {
-      return List.of();
+      return new X509Certificate[0];
     }
+    String named = bundle.getKey().getAlias();
     List<Certificate> all = new ArrayList<>();
     try {
-      for (String alias :
-          selected != null ? List.of(selected) : Collections.list(store.aliases())) {
+      for (String alias : named != null ? List.of(named) : Collections.list(store.aliases())) {
         if (store.isKeyEntry(alias) && store.getCertificate(alias) != null) {
           Collections.addAll(all, store.getCertificateChain(alias));
-        } else if (trusted && store.isCertificateEntry(alias)) {
-          all.add(store.getCertificate(alias));
         }
       }
     } catch (KeyStoreException e) {
       throw new IllegalArgumentException("an unreadable key store: " + e.getMessage(), e);
     }
-    return all.stream().map(X509Certificate.class::cast).toList();
+    return all.toArray(X509Certificate[]::new);
+  }
+
+  /** Returns what the bundle's trust store makes trusted, which includes its keys' certificates. */
+  private static List<X509Certificate> authorities(SslBundle bundle) {
+    if (bundle.getStores().getTrustStore() == null) {
+      return List.of();
+    }
+    X509TrustManager trust = (X509TrustManager) bundle.getManagers().getTrustManagers()[0];
+    return List.of(trust.getAcceptedIssuers());
+  }
+
+  private static KeyManager keys(SslBundle bundle) {
+    KeyManager keys = bundle.getManagers().getKeyManagers()[0];
+    String alias = bundle.getKey().getAlias();
+    return alias == null || bundle.getStores().getKeyStore() == null
+        ? keys
+        : new NamedKeyManager((X509KeyManager) keys, alias);
   }
 
   private static SslContext context(SslBundle bundle, boolean server) {
     if (server && bundle.getStores().getKeyStore() == null) {
       throw new IllegalArgumentException("no key store (expected: this member's certificate)");
     }
-    var keys = bundle.getManagers().getKeyManagerFactory();
+    KeyManager keys = keys(bundle);
     boolean mutual = bundle.getStores().getTrustStore() != null;
     SslContextBuilder builder =
         server ? SslContextBuilder.forServer(keys) : SslContextBuilder.forClient().keyManager(keys);
     List<X509Certificate> known = new ArrayList<>(List.of(certificates(bundle)));
-    known.addAll(certificates(bundle.getStores().getTrustStore(), null, true));
+    known.addAll(authorities(bundle));
     // BoringSSL refuses some of the JDK's suites, and ignores a list that has none for TLS 1.2.
     boolean hasCiphers = bundle.getOptions().getCiphers() != null;
     try {

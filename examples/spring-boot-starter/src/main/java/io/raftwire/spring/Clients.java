@@ -10,7 +10,6 @@ import static io.raftwire.spring.Settings.required;
 
 import io.raftwire.PeerUrls;
 import io.raftwire.http.client.RaftHttpConnector;
-import io.raftwire.http.tls.PeerTls;
 import io.raftwire.metrics.MicrometerRecorder;
 import io.raftwire.metrics.node.ClientTracer;
 import io.raftwire.raft.client.Codec;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DependencyDescriptor;
-import org.springframework.boot.ssl.SslBundles;
 import org.springframework.core.ResolvableType;
 import reactor.core.publisher.Flux;
 
@@ -35,7 +33,7 @@ final class Clients implements DisposableBean {
   private final ConfigurableListableBeanFactory beans;
   private final RaftwireProperties.Client properties;
   private final PeerUrls urls;
-  private final @Nullable PeerTls tls;
+  private final @Nullable Credential credential;
   private final MicrometerRecorder recorder;
   private final ClientTracer tracer;
   private final Map<String, RaftClient<?, ?, ?, ?>> clients = new ConcurrentHashMap<>();
@@ -44,13 +42,9 @@ final class Clients implements DisposableBean {
     this.beans = beans;
     properties = all.client();
     urls = required("client.urls", properties.urls(), PeerUrls::of, "http://127.0.0.1:6081");
-    tls =
-        optional(
-            "client.ssl-bundle",
-            properties.sslBundle(),
-            name -> Bundles.client(beans.getBean(SslBundles.class), name));
-    if (tls != null) {
-      Settings.requireTls("client.urls", urls, "client.ssl-bundle");
+    credential = Credential.load("client.", properties, beans, Bundles::client);
+    if (credential != null) {
+      credential.requireHttps("client.urls", urls);
     }
     // A wrong value fails the start, even if the client is injected lazily.
     var unused = builder(Codecs.withoutQueries(Codec.BYTES, Codec.BYTES));
@@ -78,8 +72,8 @@ final class Clients implements DisposableBean {
   private RaftClient<?, ?, ?, ?> build(Codecs<?, ?, ?, ?> codecs) {
     var connector =
         RaftHttpConnector.builder().recorder(recorder).tracer(tracer).duplex(properties.duplex());
-    if (tls != null) {
-      connector.tls(tls);
+    if (credential != null) {
+      connector.tls(credential.tls());
     }
     customizers(beans).forEach(customizer -> customizer.connector(connector));
     return builder(codecs).connector(connector.build()).build();

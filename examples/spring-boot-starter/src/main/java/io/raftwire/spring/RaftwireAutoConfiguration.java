@@ -5,7 +5,6 @@ package io.raftwire.spring;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Metrics;
 import io.micrometer.observation.ObservationRegistry;
-import io.raftwire.ClusterId;
 import io.raftwire.group.ClientPort;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.client.RaftHttpClientPort;
@@ -26,7 +25,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.autoconfigure.endpoint.expose.EndpointExposure;
@@ -40,11 +38,11 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.PropertySource;
 
 /**
@@ -57,14 +55,15 @@ import org.springframework.context.annotation.PropertySource;
         "org.springframework.boot.actuate.autoconfigure.availability.AvailabilityProbesAutoConfiguration")
 @Conditional(RaftwireAutoConfiguration.OnStateMachine.class)
 @EnableConfigurationProperties(RaftwireProperties.class)
+@Import(SecretSanitizer.class)
 @PropertySource("classpath:META-INF/raftwire/spring-defaults.properties")
 public final class RaftwireAutoConfiguration {
 
   RaftwireAutoConfiguration() {}
 
   @Bean
-  Settings raftwireSettings(RaftwireProperties properties, ObjectProvider<SslBundles> bundles) {
-    return new Settings(properties, bundles);
+  Settings raftwireSettings(RaftwireProperties properties, ConfigurableListableBeanFactory beans) {
+    return new Settings(properties, beans);
   }
 
   @Bean
@@ -126,9 +125,7 @@ public final class RaftwireAutoConfiguration {
           configure(builder, settings, beans);
           settings.applyPlacement(builder);
           builder
-              .transport(
-                  HttpMultiplexTransport.factory(
-                      ClusterId.of(1), settings.transport(customizers(beans))))
+              .transport(HttpMultiplexTransport.factory(settings.transport(customizers(beans))))
               .recorder(recorder);
           customizers(beans).forEach(customizer -> customizer.host(builder));
           return Settings.build(builder::build);

@@ -18,6 +18,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Scope;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
@@ -29,6 +30,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 @AutoConfiguration(after = RaftwireAutoConfiguration.class)
 @Conditional(RaftwireClientAutoConfiguration.OnUrls.class)
 @EnableConfigurationProperties(RaftwireProperties.class)
+@Import(SecretSanitizer.class)
 public final class RaftwireClientAutoConfiguration {
 
   RaftwireClientAutoConfiguration() {}

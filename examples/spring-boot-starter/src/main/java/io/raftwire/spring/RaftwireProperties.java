@@ -17,7 +17,7 @@ import org.springframework.util.unit.DataSize;
  * @hidden
  * @param directory This member's own data directory, which is created if it is missing. Required
  *     for a member.
- * @param url URL at which peers reach this member, such as http://raft-0.raft:2380. Required for a
+ * @param url URL at which peers reach this member, such as https://raft-0.raft:2380. Required for a
  *     member.
  * @param initialMembers URLs of the members with which the cluster is founded, the same on all
  *     members. Required for a member.
@@ -26,8 +26,14 @@ import org.springframework.util.unit.DataSize;
  *     members can see the lowest one. By default it is 0.
  * @param listenUrl URL on which to listen for peers. By default it is the member's URL, with a host
  *     name replaced by all addresses.
+ * @param secretFile Path of the file with the cluster's secret, which gives the peers mutual TLS.
+ *     Create it with "openssl rand -base64 32". A change of the file needs no restart.
+ * @param secret The cluster's secret itself, for the environment variable RAFTWIRE_SECRET. It is
+ *     refused on the command line.
  * @param sslBundle Name of the SSL bundle for connections between peers. If the bundle has a trust
  *     store, peers must present a certificate.
+ * @param allowUnauthenticated Whether other machines may use the peer port without a credential,
+ *     which gives them full control. Only for a network that admits nothing but the members.
  * @param verifyClientAddress Whether a peer's address must match its certificate. Turn it off if
  *     peers connect through a sidecar, a proxy or NAT.
  * @param heartbeatInterval Interval of the leader's heartbeats. By default it is 100 ms for a node,
@@ -67,7 +73,10 @@ public record RaftwireProperties(
     @Nullable String clusterName,
     @Nullable Integer applicationVersion,
     @Nullable String listenUrl,
+    @Nullable String secretFile,
+    @Nullable String secret,
     @Nullable String sslBundle,
+    @DefaultValue("false") boolean allowUnauthenticated,
     @DefaultValue("true") boolean verifyClientAddress,
     @Nullable Duration heartbeatInterval,
     @Nullable Duration electionTimeout,
@@ -82,18 +91,30 @@ public record RaftwireProperties(
     @DefaultValue("false") boolean observations,
     @DefaultValue("true") boolean exitOnTermination,
     @DefaultValue ClientPort clientPort,
-    @DefaultValue Client client) {
+    @DefaultValue Client client)
+    implements Credential.Source {
+
+  /** Leaves out the other properties, which may have secrets. */
+  @Override
+  public String toString() {
+    return "RaftwireProperties[url=" + url + "]";
+  }
 
   /**
    * The properties with the prefix {@code raftwire.client-port}.
    *
    * @hidden
-   * @param url URL at which clients reach this member, such as http://raft-0.raft:2379. Without it,
-   *     the port is closed.
+   * @param url URL at which clients reach this member, such as https://raft-0.raft:2379. Without
+   *     it, the port is closed.
    * @param listenUrl URL on which to listen for clients. By default it is the port's URL, with a
    *     host name replaced by all addresses.
+   * @param secretFile Path of the file with the clients' secret, which must not be the cluster's.
+   * @param secret The clients' secret itself, for the environment variable
+   *     RAFTWIRE_CLIENT_PORT_SECRET. It is refused on the command line.
    * @param sslBundle Name of the SSL bundle of the port. If the bundle has a trust store, clients
    *     must present a certificate.
+   * @param allowUnauthenticated Whether other machines may use the port without a credential. Only
+   *     for a network that admits nothing but trusted clients.
    * @param maxRequestSize Maximum size of a client's command or query in JSON, which is the codec's
    *     maxRequestBytes. It does not apply to a member's own commands, or to a Codec bean.
    */
@@ -101,14 +122,28 @@ public record RaftwireProperties(
   public record ClientPort(
       @Nullable String url,
       @Nullable String listenUrl,
+      @Nullable String secretFile,
+      @Nullable String secret,
       @Nullable String sslBundle,
-      @DefaultValue("64KB") DataSize maxRequestSize) {}
+      @DefaultValue("false") boolean allowUnauthenticated,
+      @DefaultValue("64KB") DataSize maxRequestSize)
+      implements Credential.Source {
+
+    /** Leaves out the other properties, which may have secrets. */
+    @Override
+    public String toString() {
+      return "ClientPort[url=" + url + "]";
+    }
+  }
 
   /**
    * The properties with the prefix {@code raftwire.client}.
    *
    * @hidden
    * @param urls URLs of the client ports of one or more members. The client learns the others.
+   * @param secretFile Path of the file with the secret of the members' client ports.
+   * @param secret That secret itself, for the environment variable RAFTWIRE_CLIENT_SECRET. It is
+   *     refused on the command line.
    * @param sslBundle Name of the SSL bundle with the trusted certificates, and with the client's
    *     key for mutual TLS.
    * @param requestTimeout Time limit of a command or a query, including retries. By default it is
@@ -121,8 +156,18 @@ public record RaftwireProperties(
   @InternalApi
   public record Client(
       @DefaultValue List<String> urls,
+      @Nullable String secretFile,
+      @Nullable String secret,
       @Nullable String sslBundle,
       @Nullable Duration requestTimeout,
       @DefaultValue("true") boolean discovery,
-      @DefaultValue("true") boolean duplex) {}
+      @DefaultValue("true") boolean duplex)
+      implements Credential.Source {
+
+    /** Leaves out the other properties, which may have secrets. */
+    @Override
+    public String toString() {
+      return "Client[urls=" + urls + "]";
+    }
+  }
 }

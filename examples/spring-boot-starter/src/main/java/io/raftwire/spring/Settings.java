@@ -9,7 +9,6 @@ import io.raftwire.PeerUrls;
 import io.raftwire.group.ClientPort;
 import io.raftwire.http.client.RaftHttpClientPort;
 import io.raftwire.http.config.RaftHttpConfig;
-import io.raftwire.http.tls.PeerTls;
 import io.raftwire.raft.host.RaftHostBuilder;
 import io.raftwire.raft.node.AbstractRaftBuilder;
 import java.nio.file.Files;
@@ -20,8 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.ssl.SslBundles;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.util.ObjectUtils;
 import org.springframework.util.StringUtils;
 
@@ -32,35 +30,33 @@ final class Settings {
   private final PeerUrls urls;
   private final PeerUrls members;
   private final @Nullable PeerUrls listenUrls;
-  private final @Nullable PeerTls tls;
-  private final @Nullable PeerTls clientPortTls;
+  private final @Nullable Credential peers;
+  private final @Nullable Credential clients;
 
-  Settings(RaftwireProperties properties, ObjectProvider<SslBundles> bundles) {
+  Settings(RaftwireProperties properties, BeanFactory beans) {
     this.properties = properties;
     urls = required("url", properties.url(), PeerUrls::parse, "http://127.0.0.1:7081");
     members = required("initial-members", properties.initialMembers(), PeerUrls::of, urls);
     listenUrls = optional("listen-url", properties.listenUrl(), PeerUrls::parse);
-    tls =
-        optional(
-            "ssl-bundle",
-            properties.sslBundle(),
-            name ->
-                Bundles.member(bundles.getObject(), name)
+    peers =
+        Credential.load(
+            "",
+            properties,
+            beans,
+            (bundles, name) ->
+                Bundles.member(bundles, name)
                     .withClientAddressVerification(properties.verifyClientAddress()));
-    if (tls != null) {
-      requireTls("url", urls, "ssl-bundle");
-      requireTls("initial-members", members, "ssl-bundle");
-      requireTls("listen-url", listenUrls != null ? listenUrls : urls, "ssl-bundle");
+    // A cluster that moves to a secret has both kinds of URL for a while.
+    if (peers != null && (peers.isBundle() || !properties.allowUnauthenticated())) {
+      peers.requireHttps("url", urls);
+      peers.requireHttps("initial-members", members);
+      peers.requireHttps("listen-url", listenUrls != null ? listenUrls : urls);
     }
     RaftwireProperties.ClientPort port = properties.clientPort();
-    if (StringUtils.hasLength(port.listenUrl()) || StringUtils.hasLength(port.sslBundle())) {
+    if (StringUtils.hasLength(port.listenUrl()) || Credential.isSet(port)) {
       required("client-port.url", port.url(), PeerUrl::parse, "https://127.0.0.1:6081");
     }
-    clientPortTls =
-        optional(
-            "client-port.ssl-bundle",
-            port.sslBundle(),
-            name -> Bundles.member(bundles.getObject(), name));
+    clients = Credential.load("client-port.", port, beans, Bundles::member);
     if (properties.groups() < 0) {
       throw property("groups", properties.groups() + " (expected: at least 0)");
     }
@@ -116,16 +112,18 @@ final class Settings {
     PeerUrl listenUrl = optional("client-port.listen-url", given.listenUrl(), PeerUrl::parse);
     PeerUrl listening = listenUrl != null ? listenUrl : url;
     String name = listenUrl != null ? "client-port.listen-url" : "client-port.url";
-    RaftHttpClientPort.Builder builder = RaftHttpClientPort.builder(url.toString());
+    RaftHttpClientPort.Builder builder =
+        RaftHttpClientPort.builder(url.toString())
+            .allowUnauthenticated(given.allowUnauthenticated());
     if (listenUrl != null) {
       builder.listenUrl(listenUrl.toString());
     }
-    if (clientPortTls != null) {
-      requireTls("client-port.url", PeerUrls.of(url), "client-port.ssl-bundle");
-      requireTls(name, PeerUrls.of(listening), "client-port.ssl-bundle");
-      builder.tls(clientPortTls);
+    if (clients != null) {
+      clients.requireHttps("client-port.url", PeerUrls.of(url));
+      clients.requireHttps(name, PeerUrls.of(listening));
+      builder.tls(clients.tls());
     } else if (listening.secure() && customizers.isEmpty()) {
-      throw missingBundle("client-port.ssl-bundle", listening);
+      throw missingCredential("client-port.", listening);
     }
     if (authenticator != null) {
       builder.authenticator(authenticator);
@@ -135,11 +133,17 @@ final class Settings {
     }
     customizers.forEach(customizer -> customizer.clientPort(builder));
     ClientPort port = builder.build();
-    return Optional.of(context -> port.bind(context).onErrorMap(e -> explain(name, e)));
+    return Optional.of(
+        context -> port.bind(context).onErrorMap(e -> ListenFailures.explain(name, e)));
   }
 
-  private static InvalidSetupException missingBundle(String name, Object listening) {
-    return property(name, "not set (expected: a bundle, to listen on " + listening + ")");
+  private static InvalidSetupException missingCredential(String prefix, Object listening) {
+    String name = "raftwire." + prefix;
+    return new InvalidSetupException(
+        "The property %ssecret-file is invalid: not set (expected: a credential, to listen on %s)"
+            .formatted(name, listening),
+        "Set it to the path of a file with the output of \"openssl rand -base64 32\", or set %ssecret or %sssl-bundle."
+            .formatted(name, name));
   }
 
   private static Path directory(String name) {
@@ -154,18 +158,7 @@ final class Settings {
    * Names the property if the start has failed on the peer port. Returns other errors as they are.
    */
   Throwable explain(Throwable failure) {
-    return explain(listenUrls != null ? "listen-url" : "url", failure);
-  }
-
-  private static Throwable explain(String name, Throwable failure) {
-    String problem = String.valueOf(failure.getMessage());
-    if (!problem.startsWith("cannot listen on ")) {
-      return failure;
-    }
-    // The rest of the message names the builder's method.
-    InvalidSetupException invalid = property(name, problem.replaceFirst(";.*", ""));
-    invalid.addSuppressed(failure);
-    return invalid;
+    return ListenFailures.explain(listenUrls != null ? "listen-url" : "url", failure);
   }
 
   /** Builds the node or host, which checks the timeouts and the size of a command. */
@@ -184,27 +177,21 @@ final class Settings {
   /** Returns the transport's settings: the properties, and then the customizers' changes. */
   Consumer<RaftHttpConfig.Builder> transport(List<RaftwireCustomizer> customizers) {
     PeerUrls listening = listenUrls != null ? listenUrls : urls;
-    if (tls == null
+    if (peers == null
         && customizers.isEmpty()
         && listening.urls().stream().anyMatch(PeerUrl::secure)) {
-      throw missingBundle("ssl-bundle", listening);
+      throw missingCredential("", listening);
     }
     return builder -> {
       if (listenUrls != null) {
         builder.listenUrls(listenUrls);
       }
-      if (tls != null) {
-        builder.tls(tls);
+      if (peers != null) {
+        builder.tls(peers.tls());
       }
+      builder.allowUnauthenticated(properties.allowUnauthenticated());
       customizers.forEach(customizer -> customizer.transport(builder));
     };
-  }
-
-  /** Refuses an http URL, which would silently bypass the bundle. */
-  static void requireTls(String name, PeerUrls urls, String bundle) {
-    if (!urls.urls().stream().allMatch(PeerUrl::secure)) {
-      throw property(name, urls + " (expected: https, because raftwire." + bundle + " is set)");
-    }
   }
 
   static <V, T> T required(String name, @Nullable V value, Function<V, T> use, Object example) {
@@ -219,6 +206,9 @@ final class Settings {
     try {
       return value == null || ObjectUtils.isEmpty(value) ? null : use.apply(value);
     } catch (RuntimeException e) {
+      if (SecretSanitizer.hasSecret(String.valueOf(value))) {
+        throw property(name, "it has the format of a secret, so its value is not shown");
+      }
       InvalidSetupException invalid = property(name, "'" + value + "': " + e.getMessage());
       invalid.addSuppressed(e);
       throw invalid;

@@ -5,6 +5,8 @@ package io.raftwire.spring;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -26,26 +28,16 @@ final class TemporaryMember implements BeanFactoryPostProcessor, DisposableBean 
 
   @Override
   public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
-    Map<String, Object> properties =
-        Map.of(
-            "raftwire.directory",
-            directory.toString(),
-            "raftwire.url",
-            URL,
-            "raftwire.initial-members",
-            URL,
-            "raftwire.listen-url",
-            "",
-            "raftwire.ssl-bundle",
-            "",
-            "raftwire.client-port.url",
-            "",
-            "raftwire.client-port.listen-url",
-            "",
-            "raftwire.client-port.ssl-bundle",
-            "",
-            "raftwire.exit-on-termination",
-            false);
+    Map<String, Object> properties = new HashMap<>();
+    properties.put("raftwire.directory", directory.toString());
+    properties.put("raftwire.url", URL);
+    properties.put("raftwire.initial-members", URL);
+    properties.put("raftwire.client-port.url", "");
+    properties.put("raftwire.exit-on-termination", false);
+    for (String name : List.of("listen-url", "secret", "secret-file", "ssl-bundle")) {
+      properties.put("raftwire." + name, "");
+      properties.put("raftwire.client-port." + name, "");
+    }
     beans
         .getBean(ConfigurableEnvironment.class)
         .getPropertySources()

@@ -81,7 +81,7 @@ class RaftwireAutoConfigurationTest {
           directory=pom.xml            | directory          | a file
           url=                         | url                | not set
           url=localhost:7081           | url                | localhost:7081
-          url=https://127.0.0.1:0      | ssl-bundle         | not set
+          url=https://127.0.0.1:0      | secret-file        | not set
           initial-members=             | initial-members    | not set
           initial-members=1=http://a:1 | initial-members    | 1=http://a:1
           listen-url=ftp://a:1         | listen-url         | ftp://a:1
@@ -96,8 +96,9 @@ class RaftwireAutoConfigurationTest {
           groups=2                     | groups             | StateMachine bean
           zone=a                       | zone               | StateMachine bean
           client-port.url=localhost:6081 | client-port.url  | localhost:6081
-          client-port.url=https://a:1  | client-port.ssl-bundle | not set
+          client-port.url=https://a:1  | client-port.secret-file | not set
           client-port.ssl-bundle=absent | client-port.url   | not set
+          client-port.secret-file=absent | client-port.url  | not set
           client-port.listen-url=http://a:1 | client-port.url | not set
           client-port.max-request-size=0 | client-port.max-request-size | at least 1B
           observations=true            | observations       | ObservationRegistry

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.PeerUrls;
 import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.http.tls.PeerTls;
+import io.raftwire.http.tls.SecretFile;
 import io.raftwire.raft.admin.RaftAdmin;
 import io.raftwire.raft.node.BackupInfo;
 import java.io.File;
@@ -86,10 +88,16 @@ class ReadmeTest {
     List<String> urls =
         Fixtures.freePorts(6).stream().map(port -> "http://127.0.0.1:" + port).toList();
     List<String> web = urls.subList(0, 3);
-    List<String> peers = urls.subList(3, 6);
+    List<String> peers =
+        urls.subList(3, 6).stream().map(url -> url.replace("http", "https")).toList();
+    SecretFile.create(project.resolve("cluster.secret"));
+    Path machine =
+        Files.writeString(project.resolve("machine.properties"), blocks("properties").get(1));
     for (int i = 0; i < 3; i++) {
       start(
           i,
+          "--spring.config.additional-location=" + machine,
+          "--raftwire.directory=data/" + i,
           "--server.port=" + URI.create(web.get(i)).getPort(),
           "--raftwire.url=" + peers.get(i),
           "--raftwire.initial-members=" + String.join(",", peers));
@@ -147,12 +155,37 @@ class ReadmeTest {
         .doesNotContain("\tat ");
   }
 
+  @Test
+  void aSecretInAJvmOptionIsRefusedAndNotLogged() throws Exception {
+    Path file = project.resolve("exposed.secret");
+    SecretFile.create(file);
+    String secret = Files.readString(file).strip();
+
+    assertThat(start(8, List.of("-Draftwire.secret=" + secret), "--debug").waitFor()).isEqualTo(1);
+    assertThat(log(8)).contains("process list", "RAFTWIRE_SECRET").doesNotContain(secret);
+  }
+
+  @Test
+  void theSecretOfAMisspelledPropertyIsNotLogged() throws Exception {
+    assertThat(start(7, "--raftwire.secert=not-for-the-log").waitFor()).isEqualTo(1);
+    assertThat(log(7)).contains("raftwire.secert is unknown").doesNotContain("not-for-the-log");
+  }
+
   private static RaftAdmin connect(String url) {
-    return RaftAdmin.connect(RaftHttpTransport.factory(), PeerUrls.of(url), Duration.ofSeconds(30))
+    PeerTls tls = PeerTls.fromSecret(project.resolve("cluster.secret"));
+    return RaftAdmin.connect(
+            RaftHttpTransport.factory(config -> config.tls(tls)),
+            PeerUrls.of(url),
+            Duration.ofSeconds(30))
         .block();
   }
 
   private Process start(int member, String... settings) throws IOException {
+    return start(member, List.of(), settings);
+  }
+
+  private Process start(int member, List<String> jvmOptions, String... settings)
+      throws IOException {
     // Without the tests' own classes and logging configuration.
     String libraries =
         Stream.of(CLASS_PATH.split(File.pathSeparator))
@@ -171,6 +204,7 @@ class ReadmeTest {
                 project + File.pathSeparator + libraries,
                 "com.example.CounterApplication",
                 "--member=" + member));
+    command.addAll(1, jvmOptions);
     command.addAll(List.of(settings));
     Process process =
         new ProcessBuilder(command)

@@ -8,7 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.raftwire.PeerUrls;
@@ -16,17 +19,21 @@ import io.raftwire.RaftwireException;
 import io.raftwire.group.ClientPort;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.client.RaftHttpClientPort;
+import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.tls.PeerTls;
 import io.raftwire.raft.admin.RaftAdmin;
 import io.raftwire.raft.client.AccessDeniedException;
 import io.raftwire.raft.client.RaftClient;
 import io.raftwire.raft.node.RaftNode;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -37,7 +44,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundleKey;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.boot.ssl.SslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStore;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -187,6 +196,89 @@ class SslBundleTest {
                                   context.getBean(User.class).client().group(0).propose(7L)::block)
                               .hasMessageContaining("denies CN=peer"));
             });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ecp256, peer", "ecp256, web", "ed25519, peer", "ed25519, web"})
+  void aMemberAndAClientDialWithTheKeyThatTheAliasNames(
+      CertificateBuilder.Algorithm key, String alias) throws Exception {
+    X509Bundle authority = certificate(key);
+    KeyStore keys = KeyStore.getInstance("JKS");
+    keys.load(null, null);
+    for (String name : List.of("peer", "web")) {
+      X509Bundle own =
+          new CertificateBuilder().algorithm(key).subject("CN=" + name).buildIssuedBy(authority);
+      keys.setKeyEntry(
+          name, own.getKeyPair().getPrivate(), "password".toCharArray(), own.getCertificatePath());
+    }
+    KeyStore trusted = bundle(authority).getStores().getTrustStore();
+    SslBundle bundle =
+        SslBundle.of(SslStoreBundle.of(keys, "password", trusted), SslBundleKey.of(null, alias));
+    SslBundles bundles = new DefaultSslBundleRegistry("peers", bundle);
+    PeerTls member = Bundles.member(bundles, "peers");
+
+    for (PeerTls dialing : List.of(member, Bundles.client(bundles, "peers"))) {
+      assertThat(principals(member, dialing)).containsExactly("CN=" + alias, "CN=" + alias);
+    }
+  }
+
+  /** Returns the names that the server and the client present in a handshake. */
+  private static List<String> principals(PeerTls server, PeerTls client) throws Exception {
+    SslHandler accepting = server.serverContext().newHandler(ByteBufAllocator.DEFAULT);
+    SslHandler dialing = client.clientContext().newHandler(ByteBufAllocator.DEFAULT);
+    SSLParameters anyHost = dialing.engine().getSSLParameters();
+    anyHost.setEndpointIdentificationAlgorithm("");
+    dialing.engine().setSSLParameters(anyHost);
+    EmbeddedChannel inbound = new EmbeddedChannel(accepting);
+    EmbeddedChannel outbound = new EmbeddedChannel(dialing);
+    try {
+      while (!outbound.outboundMessages().isEmpty()) {
+        inbound.writeInbound(outbound.<Object>readOutbound());
+        while (!inbound.outboundMessages().isEmpty()) {
+          outbound.writeInbound(inbound.<Object>readOutbound());
+        }
+      }
+      return List.of(
+          dialing.engine().getSession().getPeerPrincipal().getName(),
+          accepting.engine().getSession().getPeerPrincipal().getName());
+    } finally {
+      inbound.finishAndReleaseAll();
+      outbound.finishAndReleaseAll();
+    }
+  }
+
+  @Test
+  void oneAuthorityOnBothPortsIsRefusedUnlessThePeersAreNamed() throws Exception {
+    X509Bundle own = certificate();
+    DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry("peers", bundle(own));
+    bundles.registerBundle("port", bundle(own));
+    ApplicationContextRunner member =
+        member(List.of("https://127.0.0.1:0"), 0, bundles)
+            .withPropertyValues(
+                "raftwire.client-port.url=https://127.0.0.1:0",
+                "raftwire.client-port.ssl-bundle=port");
+    member.run(
+        context -> {
+          var analysis = new RaftwireFailureAnalyzer().analyze(context.getStartupFailure());
+          assertThat(analysis.getDescription()).contains("would also open the peer port");
+          assertThat(analysis.getAction()).contains("another CA", "allowedCommonNames");
+        });
+
+    Path certificate = Files.writeString(directory.resolve("pem"), own.getCertificatePEM());
+    Path key = Files.writeString(directory.resolve("key"), own.getPrivateKeyPEM());
+    PeerTls named =
+        PeerTls.fromPem(certificate, key).trustedCa(certificate).allowedCommonNames("peer").build();
+    RaftwireCustomizer customizer =
+        new RaftwireCustomizer() {
+          @Override
+          public void transport(RaftHttpConfig.Builder builder) {
+            builder.tls(named);
+          }
+        };
+    member
+        .withPropertyValues("raftwire.ssl-bundle=")
+        .withBean(RaftwireCustomizer.class, () -> customizer)
+        .run(context -> assertThat(context).hasNotFailed());
   }
 
   record User(RaftClient<Long, Long, String, Long> client) {}
