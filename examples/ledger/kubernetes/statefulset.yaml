@@ -7,9 +7,9 @@ spec:
   replicas: 3
   # The first pod cannot become ready alone, so the default policy would never start the second.
   podManagementPolicy: Parallel
-  # One pod at a time; the next one is replaced when this one is ready, and so has caught up.
+  # With that policy, RollingUpdate would delete a second pod while one is down. Use update.sh.
   updateStrategy:
-    type: RollingUpdate
+    type: OnDelete
   selector:
     matchLabels:
       app.kubernetes.io/name: ledger
@@ -17,11 +17,6 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: ledger
-      # Prometheus must scrape each pod: through the service, it would mix the members' meters.
-      annotations:
-        prometheus.io/scrape: "true"
-        prometheus.io/path: /actuator/prometheus
-        prometheus.io/port: "8080"
     spec:
       automountServiceAccountToken: false
       # Spring would read variables such as LEDGER_PORT as properties.
@@ -60,10 +55,12 @@ spec:
                   fieldPath: metadata.name
             # The member listens on all addresses at this URL's port.
             - name: RAFTWIRE_URL
-              value: http://$(POD_NAME).ledger-peers:2380
+              value: https://$(POD_NAME).ledger-peers:2380
             # Stays the same when replicas grows: further pods join through these.
             - name: RAFTWIRE_INITIALMEMBERS
-              value: http://ledger-0.ledger-peers:2380,http://ledger-1.ledger-peers:2380,http://ledger-2.ledger-peers:2380
+              value: https://ledger-0.ledger-peers:2380,https://ledger-1.ledger-peers:2380,https://ledger-2.ledger-peers:2380
+            - name: RAFTWIRE_SECRETFILE
+              value: /etc/ledger/cluster.secret
             - name: RAFTWIRE_CLUSTERNAME
               value: ledger
             # A subdirectory, because the root of a volume may contain lost+found.
@@ -73,6 +70,10 @@ spec:
               value: 0.0.0.0
             - name: SERVER_PORT
               value: "8080"
+            - name: LEDGER_TOKENFILE
+              value: /etc/ledger/api.token
+            - name: LEDGER_METRICSTOKENFILE
+              value: /etc/ledger/metrics.token
           ports:
             - name: http
               containerPort: 8080
@@ -120,10 +121,18 @@ spec:
           volumeMounts:
             - name: data
               mountPath: /var/lib/ledger
+            # Without a subPath, so that the files follow an update of the Secret.
+            - name: credentials
+              mountPath: /etc/ledger
+              readOnly: true
             # SQLite and Netty unpack their native libraries here.
             - name: tmp
               mountPath: /tmp
       volumes:
+        # The README has the command that creates it. No pod starts without it.
+        - name: credentials
+          secret:
+            secretName: ledger
         - name: tmp
           emptyDir: {}
   volumeClaimTemplates:

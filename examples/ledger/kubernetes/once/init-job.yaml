@@ -29,8 +29,20 @@ spec:
             - -cp
             - "@/app/jib-classpath-file"
             - io.raftwire.examples.ledger.Init
-            - http://ledger-0.ledger-peers:2380
+            - https://ledger-0.ledger-peers:2380
+            - /etc/ledger/cluster.secret
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:
               drop: [ALL]
+          volumeMounts:
+            - name: credentials
+              mountPath: /etc/ledger
+              readOnly: true
+      volumes:
+        - name: credentials
+          secret:
+            secretName: ledger
+            items:
+              - key: cluster.secret
+                path: cluster.secret

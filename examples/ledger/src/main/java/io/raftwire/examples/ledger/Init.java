@@ -4,7 +4,9 @@ package io.raftwire.examples.ledger;
 
 import io.raftwire.PeerUrls;
 import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.http.tls.PeerTls;
 import io.raftwire.raft.admin.RaftAdmin;
+import java.nio.file.Path;
 import java.time.Duration;
 
 /**
@@ -14,9 +16,16 @@ public final class Init {
 
   private Init() {}
 
-  /** Founds the cluster unless it exists. The argument is the peer URL of an initial member. */
+  /**
+   * Founds the cluster unless it exists. The arguments are the peer URL of an initial member, and
+   * the file with the cluster's secret.
+   */
   public static void main(String[] args) {
-    RaftAdmin.connect(RaftHttpTransport.factory(), PeerUrls.parse(args[0]), Duration.ofSeconds(30))
+    PeerTls tls = PeerTls.fromSecret(Path.of(args[1]));
+    RaftAdmin.connect(
+            RaftHttpTransport.factory(config -> config.tls(tls)),
+            PeerUrls.parse(args[0]),
+            Duration.ofSeconds(30))
         .flatMap(RaftAdmin::found)
         .block();
   }

@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The manifests, decoded strictly with the types that fabric8 generates from Kubernetes' API. */
@@ -69,7 +70,7 @@ record Manifests(List<HasMetadata> objects) {
   static String text() throws IOException {
     List<String> documents = new ArrayList<>();
     try (Stream<Path> files = Files.list(Path.of("kubernetes"))) {
-      for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+      for (Path file : files.filter(each -> each.toString().endsWith(".yaml")).sorted().toList()) {
         documents.add(Files.readString(file));
       }
     }
@@ -94,6 +95,13 @@ record Manifests(List<HasMetadata> objects) {
   static PodTemplateSpec initPod() throws IOException {
     JsonNode job = YAML.readTree(Files.readString(Path.of("kubernetes", "once", "init-job.yaml")));
     return YAML.treeToValue(job.at("/spec/template"), PodTemplateSpec.class);
+  }
+
+  /** Returns the README's configuration of Prometheus. */
+  static JsonNode scrapeConfig() throws IOException {
+    String readme = Files.readString(Path.of("README.md"));
+    Pattern block = Pattern.compile("(?ms)^```yaml\\R(.*?)^```");
+    return YAML.readTree(only(block.matcher(readme).results()).group(1)).at("/scrape_configs/0");
   }
 
   StatefulSet statefulSet() {

@@ -6,14 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.KeyToPath;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,6 +75,48 @@ class ManifestsTest {
         .isEqualTo(manifests.container().getImage());
     assertThat(pod.getMetadata().getLabels().entrySet())
         .doesNotContainAnyElementsOf(set.getSelector().getMatchLabels().entrySet());
+  }
+
+  @Test
+  void thePodsReadTheirCredentialsFromTheSecretThatTheReadmeCreates() throws IOException {
+    VolumeMount mount = secretMount(manifests.pod());
+    Map<String, String> variables = new HashMap<>();
+    manifests.container().getEnv().forEach(each -> variables.put(each.getName(), each.getValue()));
+
+    assertThat(mount.getSubPath()).as("a subPath, which gets no updates").isNull();
+    assertThat(Stream.of("RAFTWIRE_SECRETFILE", "LEDGER_TOKENFILE", "LEDGER_METRICSTOKENFILE"))
+        .map(variables::get)
+        .containsExactlyInAnyOrderElementsOf(
+            SecretVolume.commands().keySet().stream()
+                .map(key -> mount.getMountPath() + "/" + key)
+                .toList());
+    assertThat(Manifests.text()).doesNotContain("http://", "UNAUTHENTICATED", "kind: Secret");
+  }
+
+  @Test
+  void theInitJobMountsTheClustersSecret() throws IOException {
+    PodSpec pod = Manifests.initPod().getSpec();
+    var items = Manifests.only(pod.getVolumes().stream()).getSecret().getItems();
+    KeyToPath item = Manifests.only(items.stream());
+
+    assertThat(item.getKey()).isEqualTo(SecretVolume.CLUSTER_SECRET);
+    assertThat(Manifests.only(pod.getContainers().stream()).getCommand())
+        .endsWith(secretMount(pod).getMountPath() + "/" + item.getPath());
+  }
+
+  private static VolumeMount secretMount(PodSpec pod) throws IOException {
+    Volume volume =
+        Manifests.only(pod.getVolumes().stream().filter(each -> each.getSecret() != null));
+    assertThat(Files.readString(Path.of("README.md")))
+        .contains("kubectl create secret generic " + volume.getSecret().getSecretName() + " ");
+    return Manifests.only(
+        Manifests.only(pod.getContainers().stream()).getVolumeMounts().stream()
+            .filter(each -> each.getName().equals(volume.getName())));
+  }
+
+  @Test
+  void kubernetesItselfDeletesNoPodForAnUpdate() {
+    assertThat(set.getUpdateStrategy().getType()).isEqualTo("OnDelete");
   }
 
   @Test

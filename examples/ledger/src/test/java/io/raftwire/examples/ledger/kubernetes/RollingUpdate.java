@@ -5,9 +5,19 @@ package io.raftwire.examples.ledger.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.ServiceSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.raftwire.PeerUrls;
+import io.raftwire.RaftwireException;
+import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.http.tls.PeerTls;
+import io.raftwire.http.tls.SecretFile;
+import io.raftwire.raft.admin.RaftAdmin;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,18 +31,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.function.Executable;
 
 /**
- * The part of the StatefulSet controller, the DNS and the client service, and clients that transfer
- * money. It is process 1 of the namespaces that {@link RollingUpdateIT} creates, so when it exits,
- * the kernel removes all pods, links and mounts. Any failure exits with status 1.
+ * The part of the StatefulSet controller, the DNS, the client service and the operator, clients
+ * that transfer money, and a neighbour without credentials. It is process 1 of the namespaces that
+ * {@link RollingUpdateIT} creates, so when it exits, the kernel removes all pods, links and mounts.
+ * Any failure exits with status 1.
  */
 final class RollingUpdate {
 
@@ -50,6 +63,7 @@ final class RollingUpdate {
 
   private final Manifests manifests;
   private final Path directory;
+  private final SecretVolume secret;
   private final int port;
   private final long began = System.nanoTime();
   private final Map<Integer, Pod> pods = new ConcurrentSkipListMap<>();
@@ -60,7 +74,9 @@ final class RollingUpdate {
   private volatile boolean finished;
   private int lastAddress = 1;
 
-  private RollingUpdate(Manifests manifests, Path directory) {
+  private RollingUpdate(Manifests manifests, Path directory)
+      throws IOException, InterruptedException {
+    this.secret = new SecretVolume(directory);
     this.manifests = manifests;
     this.directory = directory;
     this.port =
@@ -92,15 +108,19 @@ final class RollingUpdate {
     }
     awaitTransfers();
 
-    assertThat(set.getUpdateStrategy().getType()).isEqualTo("RollingUpdate");
-    for (int ordinal = set.getReplicas() - 1; ordinal >= 0; ordinal--) {
+    checkThatANeighbourGetsNothing();
+    rotateSecret();
+
+    // As update.sh does.
+    for (int ordinal = 0; ordinal < set.getReplicas(); ordinal++) {
+      awaitReady();
       pods.get(ordinal).delete();
       log(pods.remove(ordinal).name + " has stopped");
       publishNames();
       awaitTransfers();
       create(ordinal);
-      awaitReady();
     }
+    awaitReady();
     awaitTransfers();
     finished = true;
     for (Thread client : clients) {
@@ -108,7 +128,7 @@ final class RollingUpdate {
     }
 
     for (Pod pod : pods.values()) {
-      String json = send(() -> pod, to -> to.request(port, "/accounts"));
+      String json = send(() -> pod, to -> api(to, "/accounts"));
       Map<String, Long> balances = new ObjectMapper().readValue(json, new TypeReference<>() {});
       assertThat(balances.remove("bank")).isEqualTo(-acknowledged.size());
       assertThat(balances.keySet()).as("the accounts on %s", pod.name).isEqualTo(acknowledged);
@@ -120,13 +140,87 @@ final class RollingUpdate {
     log(PASSED);
   }
 
-  /** Requests the meters where the pod's annotations direct Prometheus. */
+  /** This process is in another network namespace than the pods. */
+  private void checkThatANeighbourGetsNothing() throws IOException, InterruptedException {
+    Path foreign = directory.resolve("foreign.secret");
+    SecretFile.create(foreign);
+    PeerTls withoutCertificate =
+        PeerTls.of(
+                null,
+                SslContextBuilder.forClient()
+                    .trustManager(InsecureTrustManagerFactory.INSTANCE)
+                    .build())
+            .withHostNameVerification(false);
+    for (Pod pod : pods.values()) {
+      assertThat(backsUp(pod, null)).as("a backup without TLS").isFalse();
+      assertThat(backsUp(pod, withoutCertificate)).as("a backup without a certificate").isFalse();
+      assertThat(backsUp(pod, PeerTls.fromSecret(foreign))).as("a foreign backup").isFalse();
+      for (String path :
+          List.of(
+              "/accounts",
+              "/events",
+              "/actuator/raftwire",
+              "/actuator/raftwiredashboard/",
+              "/actuator/prometheus",
+              "/actuator/health/liveness/../../../accounts")) {
+        var response = HTTP.send(pod.request(port, path).build(), BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(path).isEqualTo(401);
+        assertThat(response.body()).as(path).isEmpty();
+      }
+    }
+    log("a neighbour gets nothing");
+  }
+
+  /** Takes the README's three steps. A tool presents its first secret, and trusts all. */
+  private void rotateSecret() throws IOException, InterruptedException {
+    String old = secret.get(SecretVolume.CLUSTER_SECRET);
+    String next = SecretVolume.generate(SecretVolume.CLUSTER_SECRET);
+    secret.update(SecretVolume.CLUSTER_SECRET, old + "\n" + next);
+    awaitBackups("the pods trust the new secret", next + "\n" + old, true);
+    secret.update(SecretVolume.CLUSTER_SECRET, next + "\n" + old);
+    awaitBackups("the pods present the new secret", next, true);
+    secret.update(SecretVolume.CLUSTER_SECRET, next);
+    awaitBackups("the pods refuse the old secret", old + "\n" + next, false);
+    awaitTransfers();
+  }
+
+  private void awaitBackups(String goal, String secrets, boolean expected)
+      throws InterruptedException {
+    PeerTls tls = PeerTls.fromSecretText(secrets);
+    await(goal, () -> pods.values().stream().allMatch(pod -> backsUp(pod, tls) == expected));
+  }
+
+  private boolean backsUp(Pod pod, @Nullable PeerTls tls) {
+    int peerPort = manifests.port(new IntOrString("peer"));
+    PeerUrls url =
+        PeerUrls.parse((tls == null ? "http://" : "https://") + pod.address + ":" + peerPort);
+    var transport =
+        tls == null
+            ? RaftHttpTransport.factory()
+            : RaftHttpTransport.factory(config -> config.tls(tls));
+    Path file = directory.resolve(UUID.randomUUID() + ".backup");
+    RaftAdmin.connect(transport, url, Duration.ofSeconds(30))
+        .flatMap(admin -> admin.backup(file, Set.of(), bytes -> {}))
+        .onErrorComplete(RaftwireException.class)
+        .block();
+    return Files.exists(file);
+  }
+
+  /** Requests the meters as the README configures Prometheus. */
   private String scrape(Pod pod) throws IOException, InterruptedException {
-    Map<String, String> annotations =
-        manifests.statefulSet().getSpec().getTemplate().getMetadata().getAnnotations();
-    assertThat(annotations).containsEntry("prometheus.io/scrape", "true");
-    int metricsPort = Integer.parseInt(annotations.get("prometheus.io/port"));
-    return send(() -> pod, to -> to.request(metricsPort, annotations.get("prometheus.io/path")));
+    JsonNode job = Manifests.scrapeConfig();
+    int metricsPort = manifests.port(new IntOrString(job.at("/relabel_configs/0/regex").asText()));
+    Path tokenFile = Path.of(job.at("/authorization/credentials_file").asText());
+    String token = secret.get(tokenFile.getFileName().toString());
+    return send(
+        () -> pod,
+        to ->
+            to.request(metricsPort, job.get("metrics_path").asText())
+                .header("Authorization", "Bearer " + token));
+  }
+
+  private HttpRequest.Builder api(Pod pod, String path) {
+    return pod.request(port, path).header("Authorization", "Bearer " + secret.get("api.token"));
   }
 
   /** Runs the Job's command outside of a pod until it succeeds. No pod is ready before that. */
@@ -140,6 +234,8 @@ final class RollingUpdate {
         command.indexOf("java"),
         Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.set(command.indexOf("@/app/jib-classpath-file"), classPath);
+    command.replaceAll(
+        word -> word.replace("/etc/ledger", directory.resolve(SecretVolume.DIRECTORY).toString()));
     ProcessBuilder job =
         new ProcessBuilder(command)
             .redirectErrorStream(true)
@@ -182,13 +278,11 @@ final class RollingUpdate {
     while (!finished) {
       String account = "account-" + accounts.incrementAndGet();
       String json = "{\"from\":\"bank\",\"to\":\"" + account + "\",\"amount\":1}";
-      send(
-          this::endpoint,
-          to -> to.request(port, "/accounts/" + account).PUT(BodyPublishers.noBody()));
+      send(this::endpoint, to -> api(to, "/accounts/" + account).PUT(BodyPublishers.noBody()));
       send(
           this::endpoint,
           to ->
-              to.request(port, "/transfers")
+              api(to, "/transfers")
                   .header("Idempotency-Key", account)
                   .header("Content-Type", "application/json")
                   .POST(BodyPublishers.ofString(json)));
