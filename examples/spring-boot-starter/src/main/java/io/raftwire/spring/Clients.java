@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.spring;
 
+import io.raftwire.PeerUrl;
 import static io.raftwire.spring.RaftwireAutoConfiguration.customizers;
 import static io.raftwire.spring.RaftwireAutoConfiguration.meters;
 import static io.raftwire.spring.RaftwireAutoConfiguration.observations;
@@ -43,7 +44,9 @@ final class Clients implements DisposableBean {
     properties = all.client();
     urls = required("client.urls", properties.urls(), PeerUrls::of, "http://127.0.0.1:6081");
     credential = Credential.load("client.", properties, beans, Bundles::client);
-    if (credential != null) {
+    // While the client ports move to a secret, a client has both forms of their URLs.
+    if (credential != null
+        && (credential.isBundle() || urls.urls().stream().noneMatch(PeerUrl::secure))) {
       credential.requireHttps("client.urls", urls);
     }
     // A wrong value fails the start, even if the client is injected lazily.

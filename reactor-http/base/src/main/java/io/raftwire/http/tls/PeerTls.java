@@ -146,7 +146,7 @@ public final class PeerTls {
    * Returns a builder for a configuration from PEM files, like etcd's {@code --peer-cert-file} and
    * {@code --peer-key-file}. The member presents the same certificate as a client and as a server.
    *
-   * @param certificate this member's certificate, followed by those of intermediate CAs
+   * @param certificate this member's certificate and those of intermediate CAs, in any order
    * @param key its unencrypted private key in PKCS#8, PKCS#1 or SEC1 format
    */
   public static Builder fromPem(Path certificate, Path key) {
@@ -506,7 +506,7 @@ public final class PeerTls {
      * Sets the file with certificate revocation lists (CRLs) in PEM or DER, like etcd's {@code
      * --peer-crl-file}. Revoked certificates are rejected on inbound and outbound connections. A
      * trusted CA's CRL must have a valid signature. Expired CRLs still apply. A revoked
-     * intermediate CA is no longer trusted, even if the file of trusted CAs has it. Default: none.
+     * intermediate CA is no longer trusted, even if the file of trusted CAs has it. A CRL in one of the other files applies too. Default: none.
      */
     public Builder revocationLists(@Nullable Path revocationLists) {
       this.revocationLists = revocationLists;

@@ -22,8 +22,14 @@ final class SchemeCheck extends ChannelInboundHandlerAdapter {
 
   // Not 401, which a client would take for a denial instead of trying its next URL.
   private static final String RESPONSE =
-      "HTTP/1.1 426 Upgrade Required\r\nContent-Type: text/plain\r\nContent-Length: %d\r\n"
-          + "Connection: close\r\n\r\n%s\n";
+      """
+      HTTP/1.1 426 Upgrade Required\r
+      Content-Type: text/plain\r
+      Content-Length: %d\r
+      Connection: close\r
+      \r
+      %s
+      """;
 
   private final boolean secure;
   private final Consumer<String> onMismatch;
