@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.etcd.util;
+package io.raftwire.http.tls.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -28,7 +28,7 @@ class PemTest {
   void readsPkcs8Keys(CertificateBuilder.Algorithm algorithm) throws Exception {
     X509Bundle bundle = issue(algorithm);
     Path file = Files.writeString(directory.resolve("key.pem"), bundle.getPrivateKeyPEM());
-    assertThat(Pem.privateKey("key", file).getEncoded())
+    assertThat(Pem.privateKey(PemFile.read("key", file), null).getEncoded())
         .isEqualTo(bundle.getKeyPair().getPrivate().getEncoded());
   }
 
@@ -42,9 +42,11 @@ class PemTest {
         List.of(
             block("PUBLIC KEY", info),
             block("RSA PUBLIC KEY", pkcs1),
+            block("PUBLIC KEY", pkcs1),
+            block("RSA PUBLIC KEY", info),
             bundle.getCertificatePEM())) {
       Path file = Files.writeString(directory.resolve("public.pem"), text);
-      assertThat(Pem.publicKey("pub-key", file).getEncoded()).isEqualTo(info);
+      assertThat(Pem.publicKey(PemFile.read("pub-key", file)).getEncoded()).isEqualTo(info);
     }
   }
 
@@ -53,7 +55,7 @@ class PemTest {
     Path file =
         Files.writeString(directory.resolve("public.pem"), "-----BEGIN PUBLIC KEY-----\nMF");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Pem.publicKey("pub-key", file))
+        .isThrownBy(() -> Pem.publicKey(PemFile.read("pub-key", file)))
         .withMessage(
             "pub-key: %s (expected: a public key, RSA, EC or EdDSA): unterminated PEM block", file);
   }
