@@ -6,7 +6,8 @@ import {DROPPED} from '../../main/resources/io/raftwire/metrics/dashboard/names.
 import {Fixture} from './fixture.js';
 
 const HEALTHY = 'good: 3 of 3 members are ready, and 1 leads';
-const THIRD = 'bad: Member 3 has another secret or CA than members 1 and 2, none, or an invalid certificate';
+const THIRD =
+  'bad: Member 3 has another secret or CA than members 1 and 2, none, or an invalid certificate';
 
 /** @param {number | string} id */
 const url = id => `https://m${id}:2380`;

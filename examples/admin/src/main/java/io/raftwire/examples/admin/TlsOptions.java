@@ -6,7 +6,9 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.raftwire.TransportFactory;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.tls.PeerTls;
+import io.raftwire.http.tls.internal.PemFile;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.Objects;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -80,15 +82,17 @@ final class TlsOptions {
     return certificate != null || (trustedCa == null && tls() != null);
   }
 
-  private static SslContextBuilder trusting(Path authority) {
-    try {
-      return SslContextBuilder.forClient().trustManager(authority.toFile());
-    } catch (IllegalArgumentException e) {
+  private static SslContextBuilder trusting(Path path) {
+    PemFile file = PemFile.read("--cacert", path);
+    X509Certificate[] authorities = file.certificates();
+    // Only the contexts of fromPem apply them, and those need a client certificate.
+    if (!file.revocationLists(authorities, false).isEmpty()) {
       throw new IllegalArgumentException(
-          "--cacert: %s (expected: a PEM file with certificates, in UTF-8): %s"
-              .formatted(authority, Objects.requireNonNullElse(e.getCause(), e).getMessage()),
-          e);
+          "--cacert: "
+              + path
+              + " has a revocation list (expected: none, or also --cert and --key)");
     }
+    return SslContextBuilder.forClient().trustManager(authorities);
   }
 
   private static @Nullable PeerTls fromEnvironment() {

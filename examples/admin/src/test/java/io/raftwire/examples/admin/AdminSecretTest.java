@@ -32,6 +32,14 @@ import org.junit.jupiter.api.io.TempDir;
 class AdminSecretTest {
 
   private static final String TIMEOUT = "--timeout=" + Lab.PATIENCE.toSeconds();
+  private static final String REVOCATION_LIST =
+      """
+      -----BEGIN X509 CRL-----
+      MIGAMDQwBQYDK2VwMA0xCzAJBgNVBAMMAmNhFw0yNzAxMDUxNDI2MjlaFw0yNzAx
+      MDYxNDI2MjlaMAUGAytlcANBAFJDovUNedPRwQanpXai+rDgydM3QTYYn117YRhk
+      G7uQ0Dzi4UGjkv7e0QPNNquxAUufgT1v6HzS9R2j36WA5Ao=
+      -----END X509 CRL-----
+      """;
 
   private final String secure = "https://127.0.0.1:" + Ports.free();
   private final String plain = "http://127.0.0.1:" + Ports.free();
@@ -80,13 +88,17 @@ class AdminSecretTest {
     lab.ok("certificate", "--secret-file", secret, "--host=a", lab.root);
     Path wide = lab.root.resolve("wide.pem");
     Files.writeString(wide, Files.readString(lab.root.resolve("ca.pem")), UTF_16);
+    Path revoking = lab.root.resolve("revoking.pem");
+    Files.writeString(revoking, Files.readString(lab.root.resolve("ca.pem")) + REVOCATION_LIST);
     Map.of(
+            revoking,
+            "revocation list",
             wide,
-            "UTF-8",
+            "UTF-16",
             lab.root.resolve("peer.key"),
-            "no certificates",
+            "PRIVATE KEY",
             lab.root.resolve("missing.pem"),
-            "could not find")
+            "readable")
         .forEach(
             (file, cause) ->
                 assertThat(lab.fails(1, "status", "--url", secure, "--cacert", file))
