@@ -88,7 +88,7 @@ final class IsolatedMember {
   private static RaftNode<ByteString, Long, Count> startNode(int number, Path directory) {
     RaftNode<ByteString, Long, Count> node =
         configure(RaftNode.builder(new Count(), Codec.BYTES, Codec.LONG), number, directory)
-            .transport(RaftHttpTransport.factory())
+            .transport(RaftHttpTransport.factory(http -> http.allowUnauthenticated(true)))
             .build();
     node.start().then(number == 1 ? node.found() : Mono.empty()).block();
     return node;
@@ -98,7 +98,7 @@ final class IsolatedMember {
     RaftHost<ByteString, Long, Count> host =
         configure(
                 RaftHost.builder(group -> new Count(), Codec.BYTES, Codec.LONG), number, directory)
-            .transport(HttpMultiplexTransport::create)
+            .transport(HttpMultiplexTransport.factory(http -> http.allowUnauthenticated(true)))
             .balanceLeaders(false)
             .build();
     host.start().then(number == 1 ? host.found().then(host.createGroup(0)) : Mono.empty()).block();
