@@ -2,13 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.spring;
 
-import io.raftwire.PeerUrl;
 import static io.raftwire.spring.RaftwireAutoConfiguration.customizers;
 import static io.raftwire.spring.RaftwireAutoConfiguration.meters;
 import static io.raftwire.spring.RaftwireAutoConfiguration.observations;
 import static io.raftwire.spring.Settings.optional;
 import static io.raftwire.spring.Settings.required;
 
+import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.http.client.RaftHttpConnector;
 import io.raftwire.metrics.MicrometerRecorder;

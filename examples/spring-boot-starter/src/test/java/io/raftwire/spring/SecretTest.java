@@ -108,7 +108,7 @@ class SecretTest {
             "--raftwire.exit-on-termination=false",
             "--raftwire.client-port.url=" + clientUrl,
             // The second form is that of a port that has yet to move to the secret.
-"--raftwire.client.urls=" + freeUrl("http") + "," + clientUrl)) {
+            "--raftwire.client.urls=" + freeUrl("http") + "," + clientUrl)) {
       connect(url, secret).found().retryWhen(AFTER_PAUSE).block();
       var group = context.getBean(User.class).client().group(0);
       assertThat(group.propose(5L).retryWhen(AFTER_PAUSE).block()).isEqualTo(5);

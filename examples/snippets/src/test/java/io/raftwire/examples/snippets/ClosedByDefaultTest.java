@@ -142,7 +142,8 @@ class ClosedByDefaultTest {
   }
 
   private void withBothPorts(Kind kind, PeerTls peers, PeerTls clients) throws IOException {
-    ClientPort port = clients("https").listenUrl("https://127.0.0.1:" + clientPort).tls(clients).build();
+    ClientPort port =
+        clients("https").listenUrl("https://127.0.0.1:" + clientPort).tls(clients).build();
     startAndStop(kind, "https://127.0.0.1:", http -> http.tls(peers), port);
   }
 

@@ -506,7 +506,8 @@ public final class PeerTls {
      * Sets the file with certificate revocation lists (CRLs) in PEM or DER, like etcd's {@code
      * --peer-crl-file}. Revoked certificates are rejected on inbound and outbound connections. A
      * trusted CA's CRL must have a valid signature. Expired CRLs still apply. A revoked
-     * intermediate CA is no longer trusted, even if the file of trusted CAs has it. A CRL in one of the other files applies too. Default: none.
+     * intermediate CA is no longer trusted, even if the file of trusted CAs has it. A CRL in one of
+     * the other files applies too. Default: none.
      */
     public Builder revocationLists(@Nullable Path revocationLists) {
       this.revocationLists = revocationLists;
