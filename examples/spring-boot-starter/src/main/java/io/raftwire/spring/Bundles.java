@@ -39,12 +39,19 @@ final class Bundles {
   static PeerTls member(SslBundles bundles, String name) {
     SslBundle bundle = bundles.getBundle(name);
     PeerTls tls =
-        PeerTls.of(context(bundle, true), context(bundle, false), certificates(bundle))
-            .withAuthorities(authorities(bundle));
+        PeerTls.of(
+            context(bundle, true),
+            context(bundle, false),
+            authorities(bundle),
+            certificates(bundle));
     bundles.addBundleUpdateHandler(
         name,
         updated ->
-            tls.update(context(updated, true), context(updated, false), certificates(updated)));
+            tls.update(
+                context(updated, true),
+                context(updated, false),
+                authorities(updated),
+                certificates(updated)));
     return tls;
   }
 

@@ -168,6 +168,8 @@ public final class RaftHttpTransport implements RaftTransport {
    * Unix domain socket, with TLS if the scheme requires it. Use it to call the {@linkplain
    * #addRoutes additional routes} of other members, with URIs that consist of a path. Keep the
    * function, which is thread-safe: pooled TLS connections are reused only through the same one.
+   * Unlike a transport, it dials a URL without TLS even if {@code tls} is mutual, and a reload
+   * closes none of its connections.
    *
    * @param client supplies all other settings, such as connection pool and timeouts
    * @param tls for {@code https} and {@code unixs} URLs; null for the platform's trust store

@@ -133,7 +133,43 @@ class ClosedByDefaultTest {
     withBothPorts(kind, secret, clientSecret);
     withBothPorts(kind, secret, certificate("cluster").build());
     PeerTls anyName = authority.build();
-    withBothPorts(kind, authority.allowedCommonNames("member").build(), anyName);
+    PeerTls named = authority.allowedCommonNames("member", "operator").build();
+    withBothPorts(kind, named, anyName);
+    assertSharedTrustIsRefused(kind, named, named);
+    assertSharedTrustIsRefused(kind, named, secret);
+    assertSharedTrustIsRefused(kind, named, authority.allowedCommonNames("operator").build());
+    withBothPorts(kind, named, authority.allowedCommonNames("member", "client").build());
+  }
+
+  @ParameterizedTest
+  @MethodSource("kinds")
+  void noReloadGivesBothPortsOneSecret(Kind kind) throws IOException {
+    PeerTls peers = secret("cluster");
+    PeerTls clients = secret("clients");
+    String url = "https://127.0.0.1:" + port;
+    Optional<ClientPort> clientPort = Optional.of(loopbackClients(clients));
+    SumMember member =
+        kind.apply(
+            new SumMember.Settings(
+                directory.resolve("data"), url, url, http -> http.tls(peers), clientPort));
+    String before = peers + " " + clients;
+    String ofPeers = Files.readString(file("cluster"));
+    String ofClients = Files.readString(file("clients"));
+
+    Files.writeString(file("cluster"), ofPeers + ofClients);
+    Files.writeString(file("clients"), ofClients + ofPeers);
+
+    for (PeerTls tls : List.of(peers, clients)) {
+      assertThatThrownBy(tls::reload).hasMessageContaining("would also open the peer port");
+    }
+    assertThat(peers + " " + clients).isEqualTo(before);
+    member.stop().block();
+    peers.reload();
+    assertThat(peers + " " + clients).isNotEqualTo(before);
+  }
+
+  private ClientPort loopbackClients(PeerTls tls) {
+    return RaftHttpClientPort.builder("https://127.0.0.1:" + clientPort).tls(tls).build();
   }
 
   private void assertSharedTrustIsRefused(Kind kind, PeerTls peers, PeerTls clients) {
@@ -142,9 +178,7 @@ class ClosedByDefaultTest {
   }
 
   private void withBothPorts(Kind kind, PeerTls peers, PeerTls clients) throws IOException {
-    ClientPort port =
-        clients("https").listenUrl("https://127.0.0.1:" + clientPort).tls(clients).build();
-    startAndStop(kind, "https://127.0.0.1:", http -> http.tls(peers), port);
+    startAndStop(kind, "https://127.0.0.1:", http -> http.tls(peers), loopbackClients(clients));
   }
 
   private static void assertOpenPortIsRefused(ThrowingCallable start) {

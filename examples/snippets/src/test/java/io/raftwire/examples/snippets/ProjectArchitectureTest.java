@@ -80,7 +80,7 @@ class ProjectArchitectureTest {
           .flatMap(location -> ModuleFinder.of(Path.of(URI.create(location))).findAll().stream())
           .toList();
 
-  /** The etcd example and the learner ship with the libraries, so they need no copies of these. */
+  /** The etcd example, the learner and the admin tool ship with the libraries, and share these. */
   private static final Set<String> SHARED_HELPERS =
       Set.of(
           "io.raftwire.http.tls.internal.Pem",

@@ -86,8 +86,10 @@ class SecurityRunbookTest {
     }
     members[0].found().block();
     Stream.of(members).forEach(member -> member.read().block());
-    run(blocks("One secret").get(0), directory);
-    distribute("cluster.secret");
+    run(blocks("One secret").get(0));
+    for (int n = 0; n < 3; n++) {
+      copySecretTo(n);
+    }
     SecretFile.create(directory.resolve("clients.secret"));
 
     var connector = RaftHttpConnector.builder().tls(clientSecret()).build();
@@ -142,13 +144,12 @@ class SecurityRunbookTest {
   private void rotate() throws Exception {
     List<String> steps = blocks("Rotate a secret");
     assertThat(steps).hasSize(4);
-    run(steps.get(0), directory);
-    distribute("old.secret");
-    distribute("new.secret");
+    run(steps.get(0));
     List<Writer> writers = writers(List.of(members));
     for (String step : steps.subList(1, steps.size())) {
+      run(step);
       for (int n = 0; n < 3; n++) {
-        run(step, machine(n));
+        copySecretTo(n);
         // The text has the path and the fingerprints. The transport reloads the file by itself.
         String expected = PeerTls.fromSecret(machine(n).resolve("cluster.secret")).toString();
         await().atMost(PATIENCE).until(loaded[n]::toString, expected::equals);
@@ -265,10 +266,9 @@ class SecurityRunbookTest {
     return Files.readString(directory.resolve(file));
   }
 
-  private void distribute(String file) throws IOException {
-    for (int n = 0; n < 3; n++) {
-      Files.copy(directory.resolve(file), Files.createDirectories(machine(n)).resolve(file));
-    }
+  private void copySecretTo(int n) throws IOException {
+    Files.writeString(
+        Files.createDirectories(machine(n)).resolve("cluster.secret"), read("cluster.secret"));
   }
 
   /** Returns the blocks of shell commands in a section of the guide. */
@@ -281,8 +281,8 @@ class SecurityRunbookTest {
         .toList();
   }
 
-  private static void run(String commands, Path in) throws Exception {
-    var shell = new ProcessBuilder("sh", "-ec", commands).directory(in.toFile());
+  private void run(String commands) throws Exception {
+    var shell = new ProcessBuilder("sh", "-ec", commands).directory(directory.toFile());
     assertThat(shell.start().waitFor()).as(commands).isZero();
   }
 }

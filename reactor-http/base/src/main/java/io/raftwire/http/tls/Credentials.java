@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *     contexts
  * @param clientAuth whether connecting peers must present a certificate
  * @param peers verifies peers' certificates; null for user-supplied contexts
+ * @param authorities the trusted CAs; empty if they are unknown
  * @param own the certificates that this member presents, and their issuers; empty if they are
  *     unknown
  */
@@ -34,6 +35,7 @@ record Credentials(
     @Nullable SslContext client,
     boolean clientAuth,
     @Nullable PeerTrust peers,
+    List<X509Certificate> authorities,
     List<X509Certificate> own) {
 
   private static final String VERDICT = Credentials.class.getName();
@@ -42,14 +44,22 @@ record Credentials(
   private record Verdict(Credentials by, @Nullable String refusal, Instant notAfter) {}
 
   static Credentials given(
-      @Nullable SslContext server, @Nullable SslContext client, X509Certificate... own) {
+      @Nullable SslContext server,
+      @Nullable SslContext client,
+      List<X509Certificate> authorities,
+      X509Certificate... own) {
     return new Credentials(
         List.of(),
         server,
         client,
         server != null && requiresClientAuth(server),
         null,
+        List.copyOf(authorities),
         List.of(own));
+  }
+
+  boolean isFromSecret() {
+    return files.stream().anyMatch(Secrets.class::isInstance);
   }
 
   /** Returns the own certificate that expires first. */

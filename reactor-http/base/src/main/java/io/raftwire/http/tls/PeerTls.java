@@ -63,13 +63,11 @@ public final class PeerTls {
    * Where the credentials come from.
    *
    * @param load returns the last credentials if nothing has changed; null for given contexts
-   * @param authorities the CAs that given contexts trust, if they are known
    */
   private record Source(
       String name,
       @Nullable Function<@Nullable Credentials, Credentials> load,
-      Duration checkInterval,
-      List<X509Certificate> authorities) {}
+      Duration checkInterval) {}
 
   private final Source source;
   private final CurrentCredentials shared;
@@ -92,7 +90,7 @@ public final class PeerTls {
       Function<@Nullable Credentials, Credentials> load,
       Duration checkInterval,
       boolean verifyNames) {
-    Source source = new Source(name, load, checkInterval, List.of());
+    Source source = new Source(name, load, checkInterval);
     return new PeerTls(source, new CurrentCredentials(load.apply(null)), verifyNames, verifyNames);
   }
 
@@ -137,8 +135,22 @@ public final class PeerTls {
    */
   public static PeerTls of(
       @Nullable SslContext server, @Nullable SslContext client, X509Certificate... own) {
-    Credentials given = Credentials.given(server, client, own);
-    Source source = new Source("given contexts", null, Duration.ZERO, List.of());
+    return of(server, client, List.of(), own);
+  }
+
+  /**
+   * Like {@link #of}, given the CAs that the server context trusts, for {@link #keepApartFrom}.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public static PeerTls of(
+      @Nullable SslContext server,
+      @Nullable SslContext client,
+      List<X509Certificate> authorities,
+      X509Certificate... own) {
+    Credentials given = Credentials.given(server, client, authorities, own);
+    Source source = new Source("given contexts", null, Duration.ZERO);
     return new PeerTls(source, new CurrentCredentials(given), true, true);
   }
 
@@ -237,19 +249,6 @@ public final class PeerTls {
   }
 
   /**
-   * Returns a copy that knows which CAs its given contexts trust, for {@link #acceptsClientsOf}.
-   *
-   * @hidden
-   */
-  @InternalApi
-  @CheckReturnValue
-  public PeerTls withAuthorities(Collection<X509Certificate> trusted) {
-    Source known =
-        new Source(source.name(), source.load(), source.checkInterval(), List.copyOf(trusted));
-    return new PeerTls(known, shared, verifyHostName, verifyClientAddress);
-  }
-
-  /**
    * Returns whether inbound connections need a certificate.
    *
    * @hidden
@@ -260,24 +259,15 @@ public final class PeerTls {
   }
 
   /**
-   * Returns whether the certificates that another port requires would also pass here, as far as the
-   * trusted CAs of the two are known.
+   * Ensures that no certificate which a client port requires passes here. Until the result is
+   * disposed, a reload or an update of either side fails if it would change that.
    *
+   * @throws IllegalArgumentException if such a certificate would pass already
    * @hidden
    */
   @InternalApi
-  public boolean acceptsClientsOf(PeerTls other) {
-    PeerTrust peers = current().peers();
-    if (!isMutual() || !other.isMutual() || (peers != null && peers.restrictsNames())) {
-      return false;
-    }
-    return Objects.equals(current().server(), other.current().server())
-        || other.authorities().stream().anyMatch(ca -> PeerTrust.hasAuthority(ca, authorities()));
-  }
-
-  private List<X509Certificate> authorities() {
-    PeerTrust peers = current().peers();
-    return peers == null ? source.authorities() : peers.authorities();
+  public Disposable keepApartFrom(PeerTls clientPort) {
+    return CurrentCredentials.keepApart(shared, clientPort.shared);
   }
 
   /**
@@ -287,7 +277,7 @@ public final class PeerTls {
    */
   @InternalApi
   public boolean isFromSecret() {
-    return current().files().stream().anyMatch(Secrets.class::isInstance);
+    return current().isFromSecret();
   }
 
   /**
@@ -381,8 +371,9 @@ public final class PeerTls {
    * Reloads the files. Blocks, so do not call it on an event loop.
    *
    * @return whether the files have changed; false for user-supplied contexts
-   * @throws IllegalArgumentException if a file is missing or invalid. The message names the file,
-   *     and new connections keep using the previous credentials.
+   * @throws IllegalArgumentException if a file is missing or invalid, or would let the clients of a
+   *     client port into the peer port of the same node or host. New connections keep using the
+   *     previous credentials.
    */
   public boolean reload() {
     var load = source.load();
@@ -420,13 +411,28 @@ public final class PeerTls {
 
   /**
    * Replaces the contexts that were passed to {@link #of}, for new connections. Open connections
-   * are not affected, but those of a client port have a max age. May be called from any thread.
+   * stay, unless their client's certificate has expired. Those of a client port have a max age. May
+   * be called from any thread.
    *
    * @param server null only if this configuration has no server context, like that of a client
    * @param own the certificates that the new contexts present, as for {@link #of}
    * @throws IllegalStateException if this configuration is from a secret or from PEM files
    */
   public void update(@Nullable SslContext server, SslContext client, X509Certificate... own) {
+    update(server, client, List.of(), own);
+  }
+
+  /**
+   * Like {@link #update}, given the CAs that the server context trusts.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public void update(
+      @Nullable SslContext server,
+      SslContext client,
+      List<X509Certificate> authorities,
+      X509Certificate... own) {
     if (hasServer()) {
       Objects.requireNonNull(server, "server");
     }
@@ -434,7 +440,7 @@ public final class PeerTls {
     if (source.load() != null) {
       throw new IllegalStateException("TLS: from " + this + " (expected: given contexts)");
     }
-    shared.set(Credentials.given(server, client, own));
+    shared.set(Credentials.given(server, client, authorities, own));
   }
 
   /** Returns the credentials for new connections, a new instance after each change. */
@@ -446,7 +452,7 @@ public final class PeerTls {
   @Override
   public String toString() {
     return isFromSecret()
-        ? source.name() + " " + SecretAuthority.fingerprints(authorities())
+        ? source.name() + " " + SecretAuthority.fingerprints(current().authorities())
         : source.name();
   }
 

@@ -57,13 +57,8 @@ final class PeerTrust extends X509ExtendedTrustManager {
     this.names = names;
   }
 
-  /** Returns the trusted CAs in the order of their file; none for the platform's trust store. */
-  List<X509Certificate> authorities() {
-    return authorities;
-  }
-
-  boolean restrictsNames() {
-    return !names.names().isEmpty();
+  AllowedNames names() {
+    return names;
   }
 
   /** Returns whether a CA is among the trusted ones, or is issued by one of them. */

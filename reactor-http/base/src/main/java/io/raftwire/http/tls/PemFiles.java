@@ -94,7 +94,8 @@ record PemFiles(
       server.clientAuth(clientAuth ? ClientAuth.REQUIRE : ClientAuth.NONE);
       List<X509Certificate> paths =
           Stream.of(chain, clientChain).map(peers::path).flatMap(List::stream).toList();
-      return new Credentials(files, server.build(), client.build(), clientAuth, peers, paths);
+      return new Credentials(
+          files, server.build(), client.build(), clientAuth, peers, List.of(authorities), paths);
     } catch (IOException | GeneralSecurityException e) {
       throw own.invalid("a matching certificate, key and CA", e);
     }

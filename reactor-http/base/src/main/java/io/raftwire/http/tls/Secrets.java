@@ -62,7 +62,13 @@ record Secrets(String source, String text) {
       SslContextBuilder client =
           SslContextBuilder.forClient().keyManager(dialing.key(), dialing.certificate());
       return new Credentials(
-          List.of(this), build(server, peers), build(client, peers), true, peers, List.of());
+          List.of(this),
+          build(server, peers),
+          build(client, peers),
+          true,
+          peers,
+          List.of(trusted),
+          List.of());
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalStateException("TLS: " + e + " (expected: a JDK with TLS 1.3 and P-256)", e);
     }

@@ -172,28 +172,23 @@ public final class RaftHttpClientPort implements ClientPort {
   @Override
   public Mono<Listener> bind(Context context) {
     // The resources read files when they are created.
-    return Mono.deferContextual(this::checkSeparateFromPeers)
-        .thenMany(Linkage.<Listener>guard(() -> open(context)))
+    return Flux.deferContextual(owner -> Linkage.<Listener>guard(() -> open(context, owner)))
         .singleOrEmpty()
         .subscribeOn(TransportThreads.WORKERS);
   }
 
-  private Mono<Void> checkSeparateFromPeers(ContextView owner) {
-    if (tls != null
-        && owner.getOrDefault(PEER_TRUST, null) instanceof PeerTls peers
-        && peers.acceptsClientsOf(tls)) {
-      return Mono.error(
-          new RaftwireException(
-              "cannot listen on "
-                  + listenUrls
-                  + ": a client's credential would also open the peer port; give the clients"
-                  + " another secret or another certificate authority, or name the members in the"
-                  + " peer port's allowedCommonNames or allowedHostNames"));
+  private Disposable keepApartFromPeers(ContextView owner) {
+    try {
+      return tls != null && owner.getOrDefault(PEER_TRUST, null) instanceof PeerTls peers
+          ? peers.keepApartFrom(tls)
+          : () -> {};
+    } catch (IllegalArgumentException e) {
+      throw new RaftwireException("cannot listen on " + listenUrls + ": " + e.getMessage(), e);
     }
-    return Mono.empty();
   }
 
-  private Mono<Listener> open(Context context) {
+  private Mono<Listener> open(Context context, ContextView owner) {
+    Disposable separation = keepApartFromPeers(owner);
     MemberId id = context.id();
     RaftHttpConfig config =
         config(id).recorder(context.recorder()).maxMessageBytes(context.maxBodyBytes()).build();
@@ -240,6 +235,7 @@ public final class RaftHttpClientPort implements ClientPort {
         Flux.concatDelayError(
                 Mono.fromRunnable(() -> closing.set(true)),
                 Mono.fromRunnable(certificates::dispose),
+                Mono.fromRunnable(separation::dispose),
                 listeners.unbind(),
                 listeners.close(),
                 resources.connector().close(),
