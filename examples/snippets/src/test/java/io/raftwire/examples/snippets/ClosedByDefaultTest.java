@@ -17,9 +17,12 @@ import io.raftwire.http.tls.PeerTls;
 import io.raftwire.http.tls.SecretFile;
 import io.raftwire.testkit.Ports;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -118,7 +121,7 @@ class ClosedByDefaultTest {
 
   @ParameterizedTest
   @MethodSource("kinds")
-  void aClientsCredentialMustNotOpenThePeerPort(Kind kind) throws IOException {
+  void aClientsCredentialMustNotOpenThePeerPort(Kind kind) throws Exception {
     PeerTls secret = secret("cluster");
     PeerTls clientSecret = secret("clients");
     String both = Files.readString(file("clients")) + Files.readString(file("cluster"));
@@ -130,6 +133,8 @@ class ClosedByDefaultTest {
     assertSharedTrustIsRefused(kind, authority.build(), authority.build());
     assertSharedTrustIsRefused(kind, secret, authority.build());
     assertSharedTrustIsRefused(kind, given, given);
+    assertSharedTrustIsRefused(kind, secret, withKnownCa(secret("cluster"), "cluster"));
+    withBothPorts(kind, secret, withKnownCa(clientSecret, "clients"));
     withBothPorts(kind, secret, clientSecret);
     withBothPorts(kind, secret, certificate("cluster").build());
     PeerTls anyName = authority.build();
@@ -166,6 +171,13 @@ class ClosedByDefaultTest {
     member.stop().block();
     peers.reload();
     assertThat(peers + " " + clients).isNotEqualTo(before);
+  }
+
+  private PeerTls withKnownCa(PeerTls tls, String name) throws Exception {
+    try (InputStream in = Files.newInputStream(pem(name, "ca.pem"))) {
+      var ca = (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
+      return PeerTls.of(tls.serverContext(), tls.clientContext(), List.of(ca));
+    }
   }
 
   private ClientPort loopbackClients(PeerTls tls) {

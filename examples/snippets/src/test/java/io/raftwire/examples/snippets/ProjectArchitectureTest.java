@@ -110,7 +110,7 @@ class ProjectArchitectureTest {
     List<Path> sources = mainSources("examples");
     assertThat(sources).hasSizeGreaterThan(100);
     for (Path source : sources) {
-      boolean shares = source.toUri().getPath().matches(".*/examples/(etcd|learner)/src/.*");
+      boolean shares = source.toUri().getPath().matches(".*/examples/(admin|etcd|learner)/src/.*");
       assertThat(qualified.matcher(Files.readString(source)).results())
           .as(source.toString())
           .filteredOn(name -> !(shares && SHARED_HELPERS.contains(name.group())))

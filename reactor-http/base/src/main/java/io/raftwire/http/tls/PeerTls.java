@@ -139,11 +139,11 @@ public final class PeerTls {
   }
 
   /**
-   * Like {@link #of}, given the CAs that the server context trusts, for {@link #keepApartFrom}.
+   * Like {@link #of(SslContext, SslContext, X509Certificate...)}, for contexts whose CAs are known.
    *
-   * @hidden
+   * @param authorities the CAs that the server context trusts, which Netty does not expose. With
+   *     them, a node or host can refuse a CA that both its client port and its peer port trust.
    */
-  @InternalApi
   public static PeerTls of(
       @Nullable SslContext server,
       @Nullable SslContext client,
@@ -423,11 +423,12 @@ public final class PeerTls {
   }
 
   /**
-   * Like {@link #update}, given the CAs that the server context trusts.
+   * Like {@link #update(SslContext, SslContext, X509Certificate...)}, given the CAs that the server
+   * context trusts.
    *
-   * @hidden
+   * @throws IllegalArgumentException if both ports of a node or host would then trust one CA. The
+   *     previous contexts stay in use.
    */
-  @InternalApi
   public void update(
       @Nullable SslContext server,
       SslContext client,

@@ -324,8 +324,8 @@ public final class RaftHttpClientPort implements ClientPort {
      * requires. A client's address is not compared with its certificate. Files are reloaded.
      *
      * <p>Use another secret or CA than for the peers. The node or host does not start if a client's
-     * certificate would also pass at its peer port. It cannot see which CAs the contexts of {@link
-     * PeerTls#of} trust.
+     * certificate would also pass at its peer port. With {@link PeerTls#of}, that check needs the
+     * list of trusted CAs.
      */
     public Builder tls(PeerTls tls) {
       this.tls = Objects.requireNonNull(tls, "tls");
