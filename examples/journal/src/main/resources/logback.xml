@@ -12,6 +12,7 @@
   </appender>
   <logger name="io.raftwire.examples" level="INFO" />
   <logger name="io.raftwire.raft" level="INFO" />
+  <logger name="io.raftwire.http.tls" level="INFO" />
   <root level="WARN">
     <appender-ref ref="out" />
   </root>

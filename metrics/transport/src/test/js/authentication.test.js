@@ -7,7 +7,7 @@ import {Fixture} from './fixture.js';
 
 const HEALTHY = 'good: 3 of 3 members are ready, and 1 leads';
 const THIRD =
-  'bad: Member 3 has another secret or CA than members 1 and 2, none, or an invalid certificate';
+  'bad: Member 3 cannot authenticate with members 1 and 2: a secret or certificate is wrong or missing';
 
 /** @param {number | string} id */
 const url = id => `https://m${id}:2380`;
@@ -65,7 +65,7 @@ for (const [kind, local, expected] of [
   [
     'host',
     1,
-    'bad: Host 3 has another secret or CA than hosts 1 and 2, none, or an invalid certificate; 2 of 3 hosts are ready, and every group has a quorum',
+    'bad: Host 3 cannot authenticate with hosts 1 and 2: a secret or certificate is wrong or missing; 2 of 3 hosts are ready, and every group has a quorum',
   ],
 ]) {
   test(`the page of ${kind} ${local} names the one with another secret, as one problem`, () => {
@@ -95,7 +95,7 @@ test('each member with another secret is a problem', () => {
   refuse(fixture, 5, [1, 2, 3]);
   equal(
     fixture.settled(),
-    'bad: Member 4 has another secret or CA than members 1, 2 and 3, none, or an invalid certificate; 3 of 5 members are ready, and 1 leads (and 1 more problem)',
+    'bad: Member 4 cannot authenticate with members 1, 2 and 3: a secret or certificate is wrong or missing; 3 of 5 members are ready, and 1 leads (and 1 more problem)',
   );
 });
 
@@ -104,7 +104,7 @@ test('a member that both accept names two that refuse each other', () => {
   refuse(fixture, 3, [2]);
   equal(
     fixture.settled(),
-    'bad: Member 3 has another secret or CA than member 2, none, or an invalid certificate; 3 of 3 members are ready, and 1 leads',
+    'bad: Member 3 cannot authenticate with member 2: a secret or certificate is wrong or missing; 3 of 3 members are ready, and 1 leads',
   );
 });
 
@@ -112,11 +112,11 @@ test('a member without a cluster names the URLs', () => {
   const waits = 'waits for a cluster to be founded, or to be added to one';
   equal(
     unfounded('replica', [3]),
-    `bad: The member at ${url(3)} has another secret or CA than member 1, none, or an invalid certificate; member 1 ${waits}`,
+    `bad: The member at ${url(3)} cannot authenticate with member 1: a secret or certificate is wrong or missing; member 1 ${waits}`,
   );
   equal(
     unfounded('host', [2, 3]),
-    `bad: Host 1 has another secret or CA than the hosts at ${url(2)} and ${url(3)}, none, or an invalid certificate; host 1 ${waits}`,
+    `bad: Host 1 cannot authenticate with the hosts at ${url(2)} and ${url(3)}: a secret or certificate is wrong or missing; host 1 ${waits}`,
   );
   equal(unfounded('replica', []), `warn: Member 1 ${waits}`);
 });
@@ -133,7 +133,7 @@ test('an older member, whose report lacks the field, is named by the others', ()
   delete fixture.reports[2].authenticationFailures;
   equal(
     fixture.settled(),
-    'bad: Member 3 has another secret or CA than member 1, none, or an invalid certificate; 2 of 3 members are ready, and 1 leads',
+    'bad: Member 3 cannot authenticate with member 1: a secret or certificate is wrong or missing; 2 of 3 members are ready, and 1 leads',
   );
 });
 

@@ -7,7 +7,9 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.raftwire.http.tls.PeerTls;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.security.KeyStore;
 import java.security.KeyStoreException;
 import java.security.cert.Certificate;
@@ -19,9 +21,14 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
+import org.springframework.boot.autoconfigure.ssl.PemSslBundleProperties;
+import org.springframework.boot.autoconfigure.ssl.SslProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.io.ApplicationResourceLoader;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslOptions;
+import org.springframework.core.env.Environment;
 
 /** Converts SSL bundles. New connections use a bundle's latest update. */
 final class Bundles {
@@ -53,6 +60,34 @@ final class Bundles {
                 authorities(updated),
                 certificates(updated)));
     return tls;
+  }
+
+  /** Spring skips a revocation list in a PEM trust store, so a revoked peer would connect. */
+  static void refuseRevocationLists(Environment environment, String name) {
+    PemSslBundleProperties bundle =
+        Binder.get(environment)
+            .bindOrCreate("spring.ssl", SslProperties.class)
+            .getBundle()
+            .getPem()
+            .get(name);
+    String trusted = bundle == null ? null : bundle.getTruststore().getCertificate();
+    if (trusted != null && text(trusted).contains(" CRL-----")) {
+      throw new IllegalArgumentException(
+          "its trust store has a revocation list, which a bundle cannot apply (expected: none, or"
+              + " a RaftwireCustomizer with PeerTls.fromPem in the place of the bundle)");
+    }
+  }
+
+  private static String text(String contentOrLocation) {
+    try {
+      return contentOrLocation.contains("-----BEGIN")
+          ? contentOrLocation
+          : ApplicationResourceLoader.get()
+              .getResource(contentOrLocation)
+              .getContentAsString(StandardCharsets.ISO_8859_1);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Returns the certificate chain of the bundle's key, or of all keys if it names none. */

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.core.env.Environment;
 
 /**
  * The TLS of the peer port, the client port or a client, from the one property that sets it. No
@@ -75,7 +76,10 @@ record Credential(String property, PeerTls tls) {
         Settings.required(
             name,
             source.sslBundle(),
-            bundle -> fromBundle.apply(beans.getBean(SslBundles.class), bundle),
+            bundle -> {
+              Bundles.refuseRevocationLists(beans.getBean(Environment.class), bundle);
+              return fromBundle.apply(beans.getBean(SslBundles.class), bundle);
+            },
             "peers");
     return new Credential(name, tls);
   }

@@ -10,6 +10,7 @@ import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.tls.PeerTls;
+import io.raftwire.http.tls.SecretFile;
 import io.raftwire.raft.admin.RaftAdmin;
 import io.raftwire.raft.client.RaftClient;
 import io.raftwire.raft.node.RaftNode;
@@ -24,6 +25,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
@@ -123,6 +125,39 @@ class SecretTest {
       assertThat(List.of(properties, properties.clientPort(), properties.client()).toString())
           .doesNotContain(secret, clients);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"RAFTWIRE_SECRET_FILE", "RAFTWIRE_SECRETFILE"})
+  void aVariableNamesTheFile(String variable) throws IOException {
+    String url = freeUrl("https");
+    String source = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
+    var variables =
+        new SystemEnvironmentPropertySource(source, Map.of(variable, file(secret).toString()));
+    member(Sum.class, url)
+        .withInitializer(
+            context -> context.getEnvironment().getPropertySources().replace(source, variables))
+        .run(context -> assertThat(connect(url, secret)).isNotNull());
+  }
+
+  @Test
+  void aRevocationListInABundleIsNotSkipped() throws IOException {
+    Path pem = directory.resolve("pem");
+    SecretFile.export(Path.of(file(secret).toString()), List.of("127.0.0.1"), pem);
+    String bundle = "spring.ssl.bundle.pem.peers.";
+    ApplicationContextRunner member =
+        member(Sum.class, freeUrl("https"))
+            .withPropertyValues(
+                "raftwire.ssl-bundle=peers",
+                bundle + "keystore.certificate=" + pem.resolve("peer.pem"),
+                bundle + "keystore.private-key=" + pem.resolve("peer.key"),
+                bundle + "truststore.certificate=" + pem.resolve("ca.pem"));
+    member.run(context -> assertThat(context).hasNotFailed());
+
+    String list = "-----BEGIN X509 CRL-----\nMAA=\n-----END X509 CRL-----\n";
+    Files.writeString(pem.resolve("ca.pem"), list, StandardOpenOption.APPEND);
+
+    assertRefused(member, "raftwire.ssl-bundle is invalid", "a revocation list");
   }
 
   @ParameterizedTest

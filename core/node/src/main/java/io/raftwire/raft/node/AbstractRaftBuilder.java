@@ -109,9 +109,10 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
   }
 
   /**
-   * Sets the URL at which peers reach this member or host, such as {@code http://raft-0.raft:2380};
-   * or several, comma-separated. If it differs from that of the last start, the peers and the
-   * stored members follow. Default for a node: the entry with its id in the initial members.
+   * Sets the URL at which peers reach this member or host, such as {@code
+   * https://raft-0.raft:2380}; or several, comma-separated. If it differs from that of the last
+   * start, the peers and the stored members follow. Default for a node: the entry with its id in
+   * the initial members.
    */
   public B url(String url) {
     return urls(Arguments.parse("url", url, PeerUrls::parse));
@@ -134,8 +135,8 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
    * <p>A member that has data uses the URLs only to find peers whose addresses have changed. So the
    * value may change at any restart after the founding.
    *
-   * @param members such as {@code http://a:2380,http://b:2380,http://c:2380}. To fix the ids, write
-   *     {@code 1=http://a:2380,2=http://b:2380,3=http://c:2380}, with hexadecimal ids.
+   * @param members such as {@code https://a:2380,https://b:2380,https://c:2380}. To fix the ids,
+   *     write {@code 1=https://a:2380,2=https://b:2380,3=https://c:2380}, with hexadecimal ids.
    */
   public B initialMembers(String members) {
     return initialMembers(Arguments.parse("members", members, InitialMembers::parse));

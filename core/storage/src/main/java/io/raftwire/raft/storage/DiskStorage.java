@@ -214,13 +214,28 @@ public final class DiskStorage implements FileBackedStorage, ManagedStorage {
         || !found.id().equals(expected.id())
         || !found.cluster().equals(expected.cluster())) {
       throw new IOException(
-          "%s belongs to %s (expected: %s)".formatted(path, describe(found), describe(expected)));
+          "%s belongs to %s (expected: %s)%s"
+              .formatted(
+                  path, describe(found), describe(expected), advice(reader, found, expected)));
     }
     SnapshotMetadata latest =
         reader.log().group(DataDirectory.DEFAULT_GROUP).snapshot().orElseThrow().getMetadata();
     if (latest.hasFileChecksum()) {
       DirectorySnapshotStore.verify(path.resolve(SNAPSHOTS), latest);
     }
+  }
+
+  // Changing the founders from http to https is a likely cause.
+  private static String advice(DirectoryReader reader, Owner found, Owner expected)
+      throws IOException {
+    if (found.kind() != expected.kind() || !found.id().equals(expected.id())) {
+      return "";
+    }
+    GroupLog stored = reader.log().group(DataDirectory.DEFAULT_GROUP);
+    return "; ClusterId.of depends on the name and the founders' URLs, including their scheme. "
+        + (stored.lastIndex() == 0 && stored.hardState().getTerm() == 0
+            ? "The directory has no entry and no vote, so you can delete it"
+            : "Start with those with which the cluster was founded");
   }
 
   private static String describe(Owner owner) {

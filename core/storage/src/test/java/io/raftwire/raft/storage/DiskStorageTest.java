@@ -191,6 +191,15 @@ class DiskStorageTest {
   }
 
   @Test
+  void onlyADirectoryWithoutAnEntryOrAVoteMayBeDeletedForAnotherCluster() throws IOException {
+    DiskStorage.open(other, MEMBER, CLUSTER).flatMap(DiskStorage::close).block();
+
+    assertRefused(other, MEMBER, ClusterId.of(3), "so you can delete it");
+    close();
+    assertRefused(directory, MEMBER, ClusterId.of(3), "with which the cluster was founded");
+  }
+
+  @Test
   void aNodeRefusesTheDirectory() throws IOException {
     close();
     DataDirectory data = DataDirectory.open(directory, 1024, 0);

@@ -45,7 +45,7 @@ final class Journal {
     storage = DiskStorage.create(dir.resolve("raft"), id, cluster);
     transport =
         RaftHttpTransport.create(
-            secured(RaftHttpConfig.builder(id, cluster))
+            secured(RaftHttpConfig.builder(id, cluster), url)
                 .listenUrls(url)
                 .electionTimeout(Duration.ofSeconds(1))
                 .snapshotStore(storage.snapshotStore())
@@ -56,8 +56,11 @@ final class Journal {
   }
 
   /** Between machines, the members need a secret, or the statement that the network is trusted. */
-  private static RaftHttpConfig.Builder secured(RaftHttpConfig.Builder config) {
+  private static RaftHttpConfig.Builder secured(RaftHttpConfig.Builder config, PeerUrls url) {
     String file = System.getenv("RAFTWIRE_SECRET_FILE");
+    if (file == null && url.urls().get(0).secure()) {
+      throw new IllegalArgumentException("an https URL needs RAFTWIRE_SECRET_FILE");
+    }
     config.allowUnauthenticated("true".equals(System.getenv("RAFTWIRE_ALLOW_UNAUTHENTICATED")));
     return file == null ? config : config.tls(PeerTls.fromSecret(Path.of(file)));
   }

@@ -21,6 +21,9 @@ public final class Init {
    * the file with the cluster's secret.
    */
   public static void main(String[] args) {
+    if (args.length != 2) {
+      throw new IllegalArgumentException("expected: the arguments PEER_URL SECRET_FILE");
+    }
     PeerTls tls = PeerTls.fromSecret(Path.of(args[1]));
     RaftAdmin.connect(
             RaftHttpTransport.factory(config -> config.tls(tls)),

@@ -4,6 +4,7 @@ package io.raftwire.examples.raftexample;
 
 import static io.raftwire.examples.raftexample.HttpApi.require;
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.toMap;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -60,6 +61,7 @@ public final class Main {
     RaftHttpTransport transport = transport(member, registry);
     RaftDriver raft =
         RaftDriver.builder(member.id(), storage)
+            .peerUrls(member.secureUrls())
             .snapshotCatchUpEntries(RaftLoop.SNAPSHOT_INTERVAL)
             .recorder(new RaftDriverMetrics(registry))
             .build();
@@ -119,6 +121,13 @@ public final class Main {
       int port,
       boolean joins,
       boolean trustsNetwork) {
+
+    /** These replace the http URLs that the log has from before a move to a secret. */
+    Map<MemberId, PeerUrls> secureUrls() {
+      return peers.entrySet().stream()
+          .filter(peer -> peer.getValue().secure())
+          .collect(toMap(Map.Entry::getKey, peer -> PeerUrls.of(peer.getValue())));
+    }
 
     static Arguments parse(String[] args) {
       String line = String.join(" ", args);

@@ -143,7 +143,7 @@ class Diagnosis {
     for (const {odd, others} of this.#mismatches) {
       this.#add(
         'credentials',
-        `${this.#parties([odd])} has another secret or CA than ${this.#parties(others)}, none, or an invalid certificate; ${consequence?.text ?? this.summary()}`,
+        `${this.#parties([odd])} cannot authenticate with ${this.#parties(others)}: a secret or certificate is wrong or missing; ${consequence?.text ?? this.summary()}`,
       );
     }
   }

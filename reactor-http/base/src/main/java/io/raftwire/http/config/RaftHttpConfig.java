@@ -414,7 +414,7 @@ public final class RaftHttpConfig {
             throw new IllegalArgumentException(
                 "listen URL: "
                     + url
-                    + " (expected: http, or TLS with a server certificate); one secret gives that: tls(PeerTls.fromSecret(file))");
+                    + " needs a secret, as in tls(PeerTls.fromSecret(file)) (expected: http, or TLS with a server certificate)");
           }
         }
       }

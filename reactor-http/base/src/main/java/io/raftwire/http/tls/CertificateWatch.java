@@ -121,7 +121,11 @@ final class CertificateWatch {
     recorder.certificateReloadFailed();
     String text = String.valueOf(e.getMessage());
     if (!text.equals(lastError)) {
-      log.warn("{}: failed to reload the certificates, keeping the old ones: {}", id, text);
+      log.warn(
+          "{}: failed to reload the certificates, keeping the old ones: {} (in use: {})",
+          id,
+          text,
+          tls);
     }
     lastError = text;
   }

@@ -188,7 +188,6 @@ public final class RaftHttpClientPort implements ClientPort {
   }
 
   private Mono<Listener> open(Context context, ContextView owner) {
-    Disposable separation = keepApartFromPeers(owner);
     MemberId id = context.id();
     RaftHttpConfig config =
         config(id).recorder(context.recorder()).maxMessageBytes(context.maxBodyBytes()).build();
@@ -229,6 +228,7 @@ public final class RaftHttpClientPort implements ClientPort {
     AtomicBoolean closing = new AtomicBoolean();
     Router router = new Router(resources, closing::get, guard, handlers);
     Listeners listeners = new Listeners(resources, guard);
+    Disposable separation = keepApartFromPeers(owner);
     // The owner's recorder has one figure for the expiry, which is that of the peer certificate.
     Disposable certificates = tls == null ? () -> {} : tls.watch(id, TransportRecorder.noop());
     Mono<Void> close =

@@ -62,13 +62,14 @@ public final class Connector {
 
   /**
    * Returns those of a caller's URLs that may be dialled, or null if there are none. A caller
-   * cannot make a transport with TLS dial in plain text.
+   * cannot make a transport with TLS dial in plain text, except while its cluster moves to mutual
+   * TLS.
    */
   public @Nullable PeerUrls dialable(PeerUrls advertised) {
+    boolean plain =
+        config.tls() == null || (config.hasMutualTls() && config.allowsUnauthenticated());
     PeerUrl[] urls =
-        advertised.urls().stream()
-            .filter(url -> url.secure() || config.tls() == null)
-            .toArray(PeerUrl[]::new);
+        advertised.urls().stream().filter(url -> url.secure() || plain).toArray(PeerUrl[]::new);
     return urls.length == 0 ? null : PeerUrls.of(urls);
   }
 
