@@ -128,7 +128,8 @@ final class BuilderDefaults {
     Map<String, String> defaults = new TreeMap<>();
     // Each nested record is a component of the first one, and the prefix of its own components.
     Matcher declaration =
-        Pattern.compile("(?s)public record (\\w+)(\\(.*?\\)) \\{").matcher(record);
+        Pattern.compile("(?s)public record (\\w+)(\\(.*?\\))\\s+(?:implements|\\{)")
+            .matcher(record);
     for (boolean nested = false; declaration.find(); nested = true) {
       String parent = kebabCase(declaration.group(1));
       defaults.remove(parent);

@@ -187,7 +187,17 @@ class EarlyRefusalTest {
       buffers.add(Unpooled.wrappedBuffer(bytes).retain(2));
     }
     Flux<ByteBuf> queue = Flux.create(sink -> buffers.forEach(sink::next));
-    SnapshotStore failing = (snapshot, body) -> Mono.error(new IOException("no space"));
+    // A refusal before the body is subscribed would leave all buffers with their owner.
+    SnapshotStore failing =
+        (snapshot, body) ->
+            body.map(
+                    part -> {
+                      boolean fromBody = part.isReadable();
+                      part.release();
+                      return fromBody;
+                    })
+                .any(fromBody -> fromBody)
+                .then(Mono.error(new IOException("no space")));
     try (Member sender = Member.start(1);
         Member receiver = receiver(failing)) {
       sender.addPeers(receiver);
