@@ -15,6 +15,8 @@ import io.raftwire.http.internal.netty.SocketMeter;
 import io.raftwire.internal.linkage.Linkage;
 import java.net.ConnectException;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import reactor.core.publisher.Mono;
@@ -34,6 +36,9 @@ public final class HttpClients {
   // that time out and retry would fill the heap.
   private static final int MAX_WAITING = 8192;
 
+  // A caller may advertise other URLs with each request.
+  private static final int MAX_CACHED_URLS = 256;
+
   private final PeerHeaders headers;
   private final PeerRecorder recorder;
   private final Mono<Void> loopsStarted;
@@ -43,6 +48,8 @@ public final class HttpClients {
   private final HttpClient dedicated;
   private final PeerDialer dialer;
   private final DialGuard guard;
+  // Each setting copies a client's configuration, which is too much work for every POST.
+  private final Map<PeerUrl, HttpClient> pooledByUrl = new ConcurrentHashMap<>();
   private final ChannelOwner channels = new ChannelOwner();
   private final Consumer<HttpClients> onClosed;
   private final DialBudget budget;
@@ -125,12 +132,12 @@ public final class HttpClients {
 
   /** Returns a client for short requests to the URL, over pooled connections. */
   public HttpClient pooled(PeerUrl url, PeerChannel channel) {
-    return to(url, counted(pooled, channel));
+    return to(url, counted(bare(url), channel));
   }
 
   /** Returns a client for one long-lived request to the URL, over a dedicated connection. */
   public HttpClient dedicated(PeerUrl url, PeerChannel channel) {
-    return to(url, counted(dedicated, channel));
+    return to(url, counted(dial(url, dedicated), channel));
   }
 
   /**
@@ -138,12 +145,15 @@ public final class HttpClients {
    * member.
    */
   public HttpClient anonymous(PeerUrl url, boolean longLived) {
-    return dial(url, counted(longLived ? dedicated : pooled, PeerChannel.CONTROL));
+    return counted(longLived ? dial(url, dedicated) : bare(url), PeerChannel.CONTROL);
   }
 
   /** Like {@link #pooled}, but the caller identifies itself and assigns the bytes of a request. */
   public HttpClient bare(PeerUrl url) {
-    return dial(url, pooled);
+    if (pooledByUrl.size() > MAX_CACHED_URLS) {
+      pooledByUrl.clear();
+    }
+    return pooledByUrl.computeIfAbsent(url, key -> dial(key, pooled));
   }
 
   /** Returns whether {@link #close} has begun. */
@@ -161,7 +171,7 @@ public final class HttpClients {
   }
 
   private HttpClient to(PeerUrl url, HttpClient client) {
-    HttpClient directed = dial(url, client).headers(headers::identify);
+    HttpClient directed = client.headers(headers::identify);
     return configured.test(url) ? directed : limited(url, directed);
   }
 
