@@ -70,7 +70,8 @@ final class Elections {
 
   // With an outdated configuration, the candidate would request votes from the wrong members.
   private boolean hasUnappliedConfChange() {
-    return core.log().hasUnappliedConfChange(core.config().maxApplyingBytes());
+    return core.log()
+        .hasUnappliedConfChange(core.log().committed(), core.config().maxApplyingBytes());
   }
 
   void campaign(CampaignType type) {

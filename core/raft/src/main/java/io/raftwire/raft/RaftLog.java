@@ -226,10 +226,10 @@ final class RaftLog {
             || storage.prefetch(applying + 1, maxAppliable(false) + 1, budget.left()));
   }
 
-  /** Returns whether a committed entry that is not applied yet is a configuration change. */
-  boolean hasUnappliedConfChange(long pageBytes) {
+  /** Returns whether an entry up to an index is a configuration change that is not applied yet. */
+  boolean hasUnappliedConfChange(long last, long pageBytes) {
     long from = applied + 1;
-    long to = committed + 1;
+    long to = last + 1;
     long unsaved = Unsigned.max(from, Unsigned.min(to, unstable.offset()));
     try {
       return (from != unsaved && storage.hasConfChange(from, unsaved, pageBytes))

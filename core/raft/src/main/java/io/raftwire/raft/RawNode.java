@@ -331,6 +331,16 @@ public final class RawNode {
   }
 
   /**
+   * Returns whether the log has a configuration change that is not applied, committed or not.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public boolean hasPendingConfChange() {
+    return core.log().hasUnappliedConfChange(lastIndex(), core.config().maxApplyingBytes());
+  }
+
+  /**
    * Applies a committed configuration change. The application calls this for each such entry, using
    * {@link ConfChanges#decode}. It may reject a change by skipping the call, provided that all
    * members make the same decision.
@@ -486,6 +496,16 @@ public final class RawNode {
   @InternalApi
   public long match(long member) {
     return core.role() instanceof Leader leading ? leading.match(member) : 0;
+  }
+
+  /**
+   * Returns the id of the leader, or 0, without the allocations of {@link #status}.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public long leader() {
+    return core.leader();
   }
 
   /**

@@ -6,6 +6,7 @@ import io.raftwire.raft.Checkpoint;
 import io.raftwire.raft.EntryId;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Snapshot;
+import io.raftwire.raftpb.SnapshotMetadata;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +35,8 @@ public final class Committed {
     Optional<Path> snapshotFile(Snapshot snapshot);
 
     Mono<Long> compactable(long index, long maxSparedBytes);
+
+    long foundingId();
   }
 
   Committed(
@@ -92,7 +95,10 @@ public final class Committed {
 
   /** Returns the argument for a storage's {@code createSnapshot}, once this work is applied. */
   public Checkpoint checkpoint() {
-    return new Checkpoint(
-        members.toSnapshot(index(), last.term()), bytes -> source.compactable(index(), bytes));
+    SnapshotMetadata metadata =
+        members.toSnapshot(index(), last.term()).toBuilder()
+            .setFoundingId(source.foundingId())
+            .build();
+    return new Checkpoint(metadata, bytes -> source.compactable(index(), bytes));
   }
 }

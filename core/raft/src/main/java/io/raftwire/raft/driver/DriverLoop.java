@@ -63,6 +63,7 @@ final class DriverLoop {
   final PendingQueries queries = new PendingQueries();
   final Followers followers;
   final DriverLeadership leadership;
+  final FoundingId foundingId;
 
   private final RaftConfig config;
   private final Stages stages;
@@ -73,6 +74,8 @@ final class DriverLoop {
   private final LogSize logSize = new LogSize();
   private final Restores restores;
   private final Readiness readiness;
+  private final Recovery recovery;
+  private final UnsureVotes unsureVotes;
 
   private ClusterMembers members = ClusterMembers.EMPTY;
   private HardState state;
@@ -85,9 +88,12 @@ final class DriverLoop {
     this.tasks = tasks;
     this.output = output;
     state = config.storage().hardState();
-    proposals = new ProposalQueue(node, config.maxAppendBytes());
+    proposals = new ProposalQueue(node, config.maxAppendBytes(), this::mayChangeMembers);
+    foundingId = new FoundingId(state.getCommit());
+    recovery = new Recovery(node, config, state);
+    unsureVotes = new UnsureVotes(node, id());
     followers = new Followers(node, config, logSize);
-    leadership = new DriverLeadership(node, config, followers);
+    leadership = new DriverLeadership(node, config, followers, recovery);
     commits = new ApplyQueue(node, config.electionTicks(), output);
     restores = new Restores(commits::applied, output::discard);
     readiness = new Readiness(config, node.status().commit());
@@ -102,6 +108,7 @@ final class DriverLoop {
   /** Starts the replay with the storage's snapshot. */
   void replay(Snapshot stored) {
     restores.start(stored);
+    foundingId.restored(stored.getMetadata());
     members = members.restore(stored.getMetadata());
     commits.add(stored, members);
     output.publish(members);
@@ -114,6 +121,9 @@ final class DriverLoop {
    * @throws IllegalStateException if the message proves that this member's log is wrong
    */
   boolean step(Message message) {
+    if (!foundingId.admits(message, node.leader())) {
+      return true;
+    }
     readiness.received(message);
     MessageType type = message.getType();
     if (type == MsgSnap && !isRestorable(message.getSnapshot())) {
@@ -123,7 +133,7 @@ final class DriverLoop {
     if (restores.holdBack(message, state) || (type == MsgApp && isOverloaded())) {
       return true;
     }
-    if (type == MessageType.MsgVoteResp) {
+    if (UnsureVotes.isVoteResponse(message)) {
       leadership.elections.voteReceived(message);
     }
     StepResult result = node.step(message);
@@ -133,10 +143,22 @@ final class DriverLoop {
           fault
               + ". This member's storage was emptied, is an old copy, or belongs to another cluster. Remove the member, and add one with a new id and an empty storage");
     }
-    if ((type == MsgAppResp || type == MsgHeartbeatResp) && result == StepResult.OK) {
-      followers.responded(message);
+    if (result == StepResult.OK) {
+      processed(message);
     }
     return result != StepResult.INVALID_MESSAGE;
+  }
+
+  private void processed(Message message) {
+    recovery.processed(message);
+    if (!recovery.mayLead()) {
+      node.setMayLead(false); // The next message of this burst may be a transfer.
+    }
+    if (message.getType() == MsgAppResp || message.getType() == MsgHeartbeatResp) {
+      followers.responded(message);
+    } else if (UnsureVotes.isVoteResponse(message)) {
+      unsureVotes.count(message);
+    }
   }
 
   // The algorithm does not read the URLs, and a fault in them would terminate the driver later.
@@ -175,6 +197,17 @@ final class DriverLoop {
       node.proposeConfChange(ConfChangeV2.getDefaultInstance());
     }
     leadership.tick(canServe(), state.getCommit());
+    recovery.tick(state, commits.applied(), leadership.hasLeader());
+  }
+
+  void forceVoting() {
+    log.info("{}: completes quorums from now on, by force", id());
+    saveRecovery(recovery.force());
+  }
+
+  private void saveRecovery(Runnable onSaved) {
+    writes.set(recovery.toSave(state));
+    writes.sync(onSaved);
   }
 
   private boolean canServe() {
@@ -186,6 +219,11 @@ final class DriverLoop {
     restores.release(node);
     dispatchAll();
     leadership.update(canServe());
+    if (recovery.hasCaughtUp(state, commits.applied())) {
+      log.info("{}: has caught up, and completes quorums from now on", id());
+      saveRecovery(recovery.finish());
+    }
+    recovery.askWitnesses(state, commits.applied(), members).forEach(this::send);
     // The algorithm would discard the response of a leader that it does not know as a member yet.
     if (members.contains(leadership.leader())) {
       reads.send(node);
@@ -209,10 +247,20 @@ final class DriverLoop {
   }
 
   private boolean admitProposals() {
-    // A member that has yet to learn the members would check a change against the wrong ones.
-    return members.contains(leadership.leader())
-        && !isFull()
-        && (proposals.admit(members) || admitCommands());
+    // A member that has yet to learn the members would check a change against the wrong ones. An
+    // entry after a pending change could be committed by voters that the Witnesses do not meet.
+    if (!members.contains(leadership.leader()) || isFull() || node.isConfChangePending()) {
+      return false;
+    }
+    if (leadership.isLeader() && foundingId.isOpen()) {
+      return !node.proposeConfChange(FoundingId.proposal()).isDropped();
+    }
+    return proposals.admit(members) || admitCommands();
+  }
+
+  // While a change is pending, unsure votes do not count, so no election may need them.
+  private boolean mayChangeMembers() {
+    return !leadership.isLeader() || followers.haveSureQuorum();
   }
 
   // Callers that time out would otherwise add slow commands to the log faster than they are
@@ -250,10 +298,14 @@ final class DriverLoop {
   private void dispatch(Ready ready) {
     ClusterMembers before = members;
     state = ready.hardState() == null ? state : ready.hardState();
+    if (ready.hardState() != null) {
+      writes.set(recovery.toSave(state));
+    }
     List<Message> afterSave = new ArrayList<>(0);
     for (Message message : ready.messages()) {
-      // A candidate that forgot its term in a crash could win that term twice.
-      if (message.getType() == MsgVote) {
+      // A candidate that forgot its term in a crash could win that term twice. The first leader
+      // would hold a second founding election if it forgot its first entry.
+      if (message.getType() == MsgVote || (message.getType() == MsgApp && foundingId.isOpen())) {
         afterSave.add(message);
       } else {
         send(message);
@@ -270,6 +322,8 @@ final class DriverLoop {
             afterSave.forEach(this::send);
             node.appended(append);
           });
+    } else if (!afterSave.isEmpty()) {
+      writes.add(ready, () -> afterSave.forEach(this::send));
     }
     if (ready.snapshot() != null) {
       install(ready.snapshot());
@@ -278,6 +332,7 @@ final class DriverLoop {
       logSize.append(ready.entries());
     }
     for (Entry entry : ready.committedEntries()) {
+      foundingId.committed(entry);
       if (entry.getType() != EntryType.EntryNormal) {
         changeMembers(entry);
       }
@@ -285,6 +340,7 @@ final class DriverLoop {
     }
     ClusterMembers after = members;
     if (!after.equals(before)) {
+      followers.membersChanged();
       // A removed member stops when this one refuses it. If a crash then lost the commit index,
       // this one could wait for that member's vote for ever.
       writes.sync(() -> output.publish(after));
@@ -296,7 +352,8 @@ final class DriverLoop {
     }
   }
 
-  private void send(Message message) {
+  private void send(Message original) {
+    Message message = foundingId.stamp(recovery.restrict(original, state));
     long to = message.getTo();
     if (to == config.id()) {
       node.stepLocal(message);
@@ -319,6 +376,7 @@ final class DriverLoop {
   private void install(Snapshot snapshot) {
     long index = snapshot.getMetadata().getIndex();
     restores.start(snapshot);
+    foundingId.restored(snapshot.getMetadata());
     logSize.truncate(index);
     ClusterMembers restored = members.restore(snapshot.getMetadata());
     members = restored;
@@ -374,7 +432,8 @@ final class DriverLoop {
 
   private Condition condition() {
     Condition hang = stages.findHang();
-    boolean current = !restores.isRestoring() && commits.appliedTerm() == state.getTerm();
+    boolean current =
+        !restores.isRestoring() && !recovery.isUnsure() && commits.appliedTerm() == state.getTerm();
     return hang != null
         ? hang
         : readiness.condition(leadership.leader(), current, commits.applied());

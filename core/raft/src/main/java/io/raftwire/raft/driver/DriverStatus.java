@@ -27,7 +27,8 @@ public final class DriverStatus {
     /**
      * The application has yet to restore a snapshot, to apply an entry of the current term, or to
      * apply what was committed when this member got in contact with the leader. Heartbeats do not
-     * carry that index, so a follower learns of it only with the first append.
+     * carry that index, so a follower learns of it only with the first append. A member that has
+     * started empty also has this condition until it completes quorums.
      */
     CATCHING_UP,
     /** This member leads or follows a leader, and its stages proceed. */

@@ -7,6 +7,10 @@ import io.raftwire.raft.PeerProgress;
 import io.raftwire.raft.RaftConfig;
 import io.raftwire.raft.RaftStatus;
 import io.raftwire.raft.RawNode;
+import io.raftwire.raft.internal.quorum.Configuration;
+import io.raftwire.raft.internal.quorum.JointConfig;
+import io.raftwire.raft.internal.quorum.Vote;
+import io.raftwire.raft.internal.quorum.VoteResult;
 import io.raftwire.raft.internal.rules.CatchUpEntries;
 import io.raftwire.raft.internal.rules.ReplicationMonitor;
 import io.raftwire.raftpb.Message;
@@ -15,6 +19,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +45,8 @@ final class Followers implements ReplicationMonitor.Voters {
   // How much of an append each follower has received, and when its running snapshot transfer began.
   private final Map<Long, Long> receiveProgress = new HashMap<>();
   private final Map<Long, Long> transferStarts = new HashMap<>();
+  // Whether each follower completes quorums, by its latest response to a heartbeat.
+  private final Map<Long, Boolean> sure = new HashMap<>();
   private List<MemberId> voters = List.of();
   private long now;
 
@@ -59,8 +66,8 @@ final class Followers implements ReplicationMonitor.Voters {
     lastResponses.put(response.getFrom(), now);
     if (response.getType() == MessageType.MsgHeartbeatResp) {
       receiveProgress.put(response.getFrom(), response.getIndex());
-    }
-    if (response.getReject() && response.getTerm() == node.status().term()) {
+      sure.put(response.getFrom(), !Recovery.isUnsure(response));
+    } else if (response.getReject() && response.getTerm() == node.status().term()) {
       rejectHints.put(response.getFrom(), response.getRejectHint());
     }
   }
@@ -133,8 +140,14 @@ final class Followers implements ReplicationMonitor.Voters {
   void leaderChanged() {
     attempts.clear();
     rejectHints.clear();
+    sure.clear();
     receiveProgress.clear();
     transferStarts.clear();
+  }
+
+  /** Makes the next change wait for new responses. A follower may have been emptied meanwhile. */
+  void membersChanged() {
+    sure.clear();
   }
 
   /** See {@link DriverStatus#lags}. */
@@ -200,10 +213,18 @@ final class Followers implements ReplicationMonitor.Voters {
     return compacted ? progress.next() - 1 : progress.match();
   }
 
-  /** Returns the voters that respond, the one with the longest log first. */
+  /** Returns whether this leader and the followers that respond and are sure form a quorum. */
+  boolean haveSureQuorum() {
+    LongPredicate counts =
+        id -> id == config.id() || (lastResponses.containsKey(id) && sure.getOrDefault(id, false));
+    JointConfig all = Configuration.of(node.status().members()).voters();
+    return all.voteResult(id -> counts.test(id) ? Vote.GRANTED : Vote.MISSING) == VoteResult.WON;
+  }
+
+  /** Returns the voters that respond and may lead, the one with the longest log first. */
   List<MemberId> successors() {
     return node.status().members().getVotersList().stream()
-        .filter(lastResponses::containsKey)
+        .filter(id -> lastResponses.containsKey(id) && sure.getOrDefault(id, true))
         .sorted(Comparator.comparing(node::match).thenComparing(lastResponses::get).reversed())
         .map(MemberId::of)
         .toList();

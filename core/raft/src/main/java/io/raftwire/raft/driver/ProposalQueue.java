@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /**
  * The proposals that the algorithm has not taken yet. They stay here while there is no leader, and
@@ -22,13 +23,15 @@ final class ProposalQueue {
 
   private final RawNode node;
   private final long maxBatchBytes;
+  private final BooleanSupplier mayChangeMembers;
   private final Map<Requester<Void>, ByteString> commands = new LinkedHashMap<>();
   // The configuration changes of this member, which have no sender, and forwarded proposals.
   private final Map<Requester<Void>, Message> messages = new LinkedHashMap<>();
   private final DuplicateFilter appended = new DuplicateFilter();
   private boolean hasCommands;
 
-  ProposalQueue(RawNode node, long maxBatchBytes) {
+  ProposalQueue(RawNode node, long maxBatchBytes, BooleanSupplier mayChangeMembers) {
+    this.mayChangeMembers = mayChangeMembers;
     this.node = node;
     this.maxBatchBytes = maxBatchBytes;
   }
@@ -120,6 +123,9 @@ final class ProposalQueue {
         } catch (IllegalArgumentException e) {
           requester.error(e);
           return true;
+        }
+        if (!mayChangeMembers.getAsBoolean()) {
+          return false;
         }
       }
     }

@@ -78,7 +78,9 @@ import reactor.core.scheduler.Scheduler;
  *
  * <p>A member with an empty storage waits until a leader contacts it, or until it is asked to
  * {@link #found} a cluster. {@link Commands} returns the results of commands, and {@link #query}
- * reads the state. Each request waits for a leader.
+ * reads the state. Each request waits for a leader. A member that has started empty may have lost
+ * its log. So it completes no quorum until it has voted in the founding election, or has caught up
+ * while enough other voters run.
  *
  * <p><b>Threads.</b> All methods may be called from any thread, and none blocks. Each {@code Mono}
  * is cold, so each subscription is one request. The algorithm, the save stage and the apply stage
@@ -420,12 +422,15 @@ public final class RaftDriver implements Raft {
   // ---- requests ---------------------------------------------------------------------------------
 
   /**
-   * Founds a cluster with these voters. Call this once in the life of the cluster, on one of them.
-   * The others start with an empty storage, and learn the members from the leader. <b>Never call it
-   * at each start:</b> a founder that has lost its storage would found a second cluster.
+   * Founds a cluster with these voters. Call it once per deployment, on one of them. The others
+   * start with an empty storage, and learn the members from the leader. It may be repeated, also on
+   * several members at a time or after a crash, and does nothing on a member of a cluster.
    *
-   * @return completes when this member has saved the founders, and so before an election. Fails
-   *     with an {@link IllegalStateException} if this member already belongs to a cluster.
+   * <p>Do not call it at each start. If a majority of the founders have lost their storage, it
+   * could found an empty cluster. The members of the two never exchange entries: one that meets the
+   * other cluster's leader terminates.
+   *
+   * @return completes when this member has saved the members, possibly before an election
    * @throws IllegalArgumentException if this member is not among the founders, or if an id is 0
    */
   @CheckReturnValue
@@ -465,13 +470,8 @@ public final class RaftDriver implements Raft {
             requester -> {
               if (isBlank()) {
                 loop.node.bootstrapWith(changes);
-                requester.success(null);
-              } else {
-                requester.error(
-                    new IllegalStateException(
-                        "member %s already belongs to a cluster (expected: an empty storage; a cluster is founded only once)"
-                            .formatted(id)));
               }
+              requester.success(null);
             })
         .then(members().next())
         .then();
@@ -639,6 +639,18 @@ public final class RaftDriver implements Raft {
   public Mono<RaftStatus> status() {
     return Mono.create(
         sink -> tasks.execute(() -> new Requester<>(sink, results).success(loop.status())));
+  }
+
+  /**
+   * Lets a member that has started empty complete quorums, although it has not caught up. Use it
+   * only if the voters that it waits for are lost for good. <b>A write is lost if no remaining
+   * member has it.</b>
+   *
+   * @return completes at once; the decision takes effect with the next write
+   */
+  @CheckReturnValue
+  public Mono<Void> forceVoting() {
+    return execute(() -> loop.forceVoting());
   }
 
   /** Starts an election at once. {@link #status} shows the result later. */
@@ -956,6 +968,11 @@ public final class RaftDriver implements Raft {
     @Override
     public Optional<Path> snapshotFile(Snapshot snapshot) {
       return RaftDriver.this.snapshotFile(snapshot);
+    }
+
+    @Override
+    public long foundingId() {
+      return loop.foundingId.value();
     }
 
     // A result's subscriber may be in System.exit, whose shutdown hook waits for the snapshot.

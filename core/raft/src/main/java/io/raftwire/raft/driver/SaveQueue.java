@@ -23,11 +23,13 @@ final class SaveQueue {
   private @Nullable Snapshot snapshot;
   private boolean mustSync;
 
-  /** Adds a write, and an action for when it and all earlier writes are saved. */
+  /** Sets the hard state of the next write. */
+  void set(HardState state) {
+    hardState = state;
+  }
+
+  /** Adds a snapshot and entries, and an action for when they and all earlier writes are saved. */
   void add(Ready ready, Runnable action) {
-    if (ready.hardState() != null) {
-      hardState = ready.hardState();
-    }
     if (ready.snapshot() != null) {
       snapshot = ready.snapshot();
       entries.clear();

@@ -8,13 +8,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftwire.MemberId;
+import io.raftwire.raft.LogWrite;
 import io.raftwire.raft.MemoryStorage;
 import io.raftwire.raft.driver.VirtualCluster.Member;
+import io.raftwire.raftpb.HardState;
+import io.raftwire.raftpb.Snapshot;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
@@ -48,12 +53,86 @@ class FoundingTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void aClusterIsFoundedOnlyOnce(int id) {
-    cluster.elect(3);
-    StepVerifier.create(cluster.get(id).raft.found(cluster.founders))
-        .verifyErrorSatisfies(
-            e -> assertThat(e).hasMessageContaining("already belongs to a cluster"));
-    assertThat(cluster.get(id).running).isNotDone();
+  void aRepeatedCallDoesNothing(int id) {
+    cluster.elect(3).write(1);
+    Member member = cluster.get(id);
+    member.saved.clear();
+    StepVerifier.create(member.raft.found(cluster.founders)).verifyComplete();
+    assertThat(member.saved).isEmpty();
+    assertThat(member.running).isNotDone();
+  }
+
+  @Test
+  void allFoundersMayCallAtOnce() {
+    cluster.found(3);
+    cluster.all().forEach(member -> member.raft.found(cluster.founders).block());
+    cluster.pass(3_000);
+    cluster.get(2).write(1);
+    cluster.pass(200);
+    assertThat(cluster.all()).allMatch(member -> member.count == 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 5, false", "5, 3, false", "3, 3, false", "3, 5, true", "5, 3, true"})
+  void theLogsOfTwoFoundingsNeverMix(int oldWrites, int newWrites, boolean snapshots) {
+    cluster.elect(3).write(oldWrites);
+    cluster.pass(200);
+    if (snapshots) {
+      cluster.get(3).snapshot().block();
+    }
+    assertTheOldMemberTerminates(newWrites, snapshots);
+  }
+
+  @Test
+  void aLogWithoutAFoundingIdDoesNotMixWithANewOne() {
+    cluster.elect(3).write(3);
+    cluster.pass(200);
+    Member old = cluster.get(3);
+    old.snapshot().block();
+    old.stop();
+    Snapshot.Builder snapshot = old.storage.snapshot().orElseThrow().toBuilder();
+    snapshot.getMetadataBuilder().clearFoundingId();
+    HardState state = old.storage.hardState();
+    old.storage = new MemoryStorage();
+    old.storage.save(new LogWrite(snapshot.build(), List.of(), state)).block();
+    assertTheOldMemberTerminates(5, false);
+  }
+
+  private void assertTheOldMemberTerminates(int newWrites, boolean snapshots) {
+    Member old = cluster.get(3);
+    old.stop();
+    long lastIndex = old.storage.lastIndex();
+    cluster.get(2).restartEmpty();
+    Member founder = cluster.get(1).restartEmpty();
+    founder.raft.found(cluster.founders).block();
+    cluster.pass(3_000);
+    founder.write(newWrites);
+    if (snapshots) {
+      founder.snapshot().block();
+    }
+
+    var read = old.start().raft.readIndex().toFuture();
+    cluster.pass(3_000);
+    assertThat(read).isCompletedExceptionally();
+    assertThatThrownBy(old.running::join).hasMessageContaining("another founding");
+    assertThat(old.storage.lastIndex()).isEqualTo(lastIndex);
+    founder.write(1);
+    assertThat(founder.count).isEqualTo(newWrites + 1);
+  }
+
+  @Test
+  void noSecondClusterIsFoundedBesideASurvivor() {
+    cluster.elect(3).write(3);
+    cluster.get(2).restartEmpty();
+    Member founder = cluster.get(1).restartEmpty();
+    cluster.pass(5_000);
+    founder.raft.found(cluster.founders).subscribe();
+    cluster.pass(20_000);
+    assertThat(cluster.all()).noneMatch(Member::leads);
+
+    founder.raft.forceVoting().block();
+    cluster.pass(5_000);
+    assertThat(cluster.all()).allMatch(member -> member.count == 3);
   }
 
   @Test

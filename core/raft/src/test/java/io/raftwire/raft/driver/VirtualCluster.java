@@ -172,6 +172,13 @@ final class VirtualCluster {
       return this;
     }
 
+    Member restartEmpty() {
+      stop();
+      storage = new MemoryStorage();
+      snapshotIndex = 0;
+      return start();
+    }
+
     private Mono<?> commandDelay(Committed work) {
       return commandMillis == 0 ? Mono.empty() : delay(commandMillis * work.commandCount());
     }

@@ -10,6 +10,7 @@ import io.raftwire.raft.driver.ClusterMembers;
 import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raftpb.ConfChange;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -67,7 +69,12 @@ final class DriverSimulation {
     JOINT,
     INVALID_CHANGE,
     REMOVED_LEADER,
-    STOPPED_AS_REMOVED
+    STOPPED_AS_REMOVED,
+    EMPTIED_DURING_FOUNDING,
+    EMPTIED_DURING_CHANGE,
+    EMPTIED_BESIDE_DEAD_LEADER,
+    EMPTIED_BESIDE_PAUSED_LEADER,
+    STOPPED_AS_EMPTIED
   }
 
   private record Event(long time, long sequence, Runnable action) {}
@@ -84,6 +91,7 @@ final class DriverSimulation {
   final History history = new History(this);
   final Founding founding;
   final Writers writers;
+  final LostDisks lostDisks;
   final Map<MemberId, SimulatedMember> processes = new TreeMap<>();
   final boolean piggyback;
   final int catchUpEntries;
@@ -99,6 +107,7 @@ final class DriverSimulation {
   private final Set<Link> broken = new HashSet<>();
   private final Map<Probe, Integer> probes = new EnumMap<>(Probe.class);
   private final int snapshotRarity;
+  private long calmUntil;
   private long frequentSnapshotsUntil;
   private int largeCommands;
   private long sequence;
@@ -117,12 +126,14 @@ final class DriverSimulation {
     largeCommands = oneIn(25) ? 10 : 0;
     founding = new Founding(this, largeCommands > 0 ? oneOf(1, 2, 3) : oneOf(1, 1, 2, 3, 3, 5));
     writers = new Writers(this);
+    lostDisks = new LostDisks(this);
   }
 
   /** Returns how often each probe has occurred. */
   Map<Probe, Integer> run() {
     try {
       founding.founders.keySet().forEach(this::launch);
+      lostDisks.emptyWithin(3_000);
       repeat(oneOf(100, 400), () -> !healed, () -> write(anyProcess()));
       repeat(300, () -> !healed, () -> anyProcess().read(() -> {}));
       repeat(oneOf(1_500, 4_000), () -> !healed, this::injectFault);
@@ -181,12 +192,12 @@ final class DriverSimulation {
   }
 
   private void injectFault() {
-    if (now < frequentSnapshotsUntil && !oneIn(4)) {
+    if (now < calmUntil && !oneIn(4)) {
       return;
     }
-    SimulatedMember victim = oneIn(2) ? processes.get(history.leader) : anyProcess();
+    SimulatedMember victim = oneIn(2) ? leader() : anyProcess();
     int millis = oneOf(300, 1_500, 1_500, 3_000, 7_000);
-    switch (random.nextInt(13)) {
+    switch (random.nextInt(17)) {
       case 0, 1 -> crash(victim);
       case 2 -> {
         count(Probe.CRASH_OF_ALL, true);
@@ -208,6 +219,10 @@ final class DriverSimulation {
                   null, this::fail, () -> count(Probe.TRANSFER, !victim.id.equals(history.leader)));
       case 9 -> victim.disk.crashSoon(20, () -> crash(victim));
       case 10, 11 -> fallBehindTwice();
+      case 12 -> victim.pause(millis);
+      case 13 -> lostDisks.emptyWithin(1);
+      case 14 -> lostDisks.emptyBesideDeadLeader();
+      case 15 -> lostDisks.emptyBesidePausedLeader();
       default -> victim.driver().campaign().subscribe(null, this::refused);
     }
   }
@@ -215,23 +230,25 @@ final class DriverSimulation {
   // A follower gets a second snapshot before it has read the first, unless another fault
   // interferes.
   private void fallBehindTwice() {
-    List<MemberId> followers = all(history.members());
-    followers.remove(history.leader);
+    List<SimulatedMember> followers = shuffledFollowers();
     if (followers.size() < 2) {
       return;
     }
-    SimulatedMember victim = processes.get(anyOf(followers));
+    SimulatedMember victim = followers.get(0);
     victim.applyStallsUntil = now + 7_000;
     frequentSnapshotsUntil = now + 6_000;
-    Runnable isolate = () -> partition(List.of(victim.id), true, true, 2_500);
-    isolate.run();
-    after(
-        3_200,
-        () -> {
-          if (!healed) {
-            isolate.run();
-          }
-        });
+    calmFor(6_000);
+    isolate(victim, 2_500);
+    afterUnlessHealed(3_200, () -> isolate(victim, 2_500));
+  }
+
+  /** Makes other faults rare, so that one with several steps can unfold. */
+  void calmFor(int millis) {
+    calmUntil = now + millis;
+  }
+
+  void isolate(SimulatedMember victim, int millis) {
+    partition(List.of(victim.id), true, true, millis);
   }
 
   void crash(SimulatedMember victim) {
@@ -270,6 +287,9 @@ final class DriverSimulation {
   }
 
   private void changeMembers() {
+    if (oneIn(3)) {
+      lostDisks.emptyWithin(oneOf(50, 500));
+    }
     for (int i = oneOf(1, 1, 2); i > 0; i--) {
       RaftDriver at = anyProcess().driver();
       Mono<Void> proposal =
@@ -303,10 +323,24 @@ final class DriverSimulation {
   private MemberId launch(MemberId id) {
     processes.put(id, new SimulatedMember(id, this));
     processes.get(id).start();
+    if (now > 0 && oneIn(4)) {
+      crash(processes.get(id)); // So the cluster may need a member that has yet to start.
+    }
     return id;
   }
 
-  private SimulatedMember anyProcess() {
+  SimulatedMember leader() {
+    return processes.get(history.leader);
+  }
+
+  List<SimulatedMember> shuffledFollowers() {
+    List<SimulatedMember> followers = new ArrayList<>(remaining().toList());
+    followers.remove(leader());
+    Collections.shuffle(followers, new Random(random.nextLong()));
+    return followers;
+  }
+
+  SimulatedMember anyProcess() {
     List<MemberId> members = all(history.members());
     return processes.get(
         anyOf(members.isEmpty() || oneIn(5) ? List.copyOf(processes.keySet()) : members));
@@ -334,6 +368,16 @@ final class DriverSimulation {
 
   void after(long millis, Runnable action) {
     events.add(new Event(now + millis, sequence++, action));
+  }
+
+  void afterUnlessHealed(long millis, Runnable fault) {
+    after(
+        millis,
+        () -> {
+          if (!healed) {
+            fault.run();
+          }
+        });
   }
 
   private void repeat(int maxMillis, BooleanSupplier condition, Runnable action) {
@@ -391,7 +435,8 @@ final class DriverSimulation {
 
   /** Accepts the errors with which a correct driver may fail a request. */
   void refused(Throwable error) {
-    if (!(error.getCause() instanceof MemberRemovedException)) {
+    Throwable cause = error.getCause();
+    if (!(cause instanceof MemberRemovedException || SimulatedMember.isLostLog(cause))) {
       fail(error);
     }
   }

@@ -26,10 +26,11 @@ final class Founding {
   // The founders on which an operator calls found, at each start until the call has returned.
   private final Set<MemberId> pending = new HashSet<>();
   private final boolean twice;
+  private final boolean atEachStart;
   // The last entry that a member gets before it loses its link to the leader, or 0.
   private final int interruptedAfter;
   private final Set<MemberId> interrupted = new HashSet<>();
-  private int calls;
+  private final Set<MemberId> called = new HashSet<>();
 
   Founding(DriverSimulation cluster, int size) {
     this.cluster = cluster;
@@ -41,6 +42,7 @@ final class Founding {
       pending.add(MemberId.of(1 + cluster.random.nextInt(size)));
     }
     twice = pending.size() > 1;
+    atEachStart = cluster.oneIn(4);
     interruptedAfter = bootstrap || size == 1 ? 0 : cluster.oneOf(0, 0, 0, 1, 2, 3, 3);
   }
 
@@ -56,6 +58,27 @@ final class Founding {
 
   boolean needsTinyAppends(MemberId id) {
     return interruptedAfter > 0 && pending.contains(id);
+  }
+
+  /**
+   * Returns whether a member preserves what an emptied one has lost. One that has founded the
+   * cluster and has no entry of a leader does not: it would found the cluster again.
+   */
+  boolean canReplace(SimulatedMember member, SimulatedMember emptied) {
+    boolean founds = bootstrap || called.contains(member.id) || called.contains(emptied.id);
+    return member.disk.hasEntryOfLeader || !founds;
+  }
+
+  /** Returns whether an emptied founder may found again, which a majority of them must prevent. */
+  boolean mayRepeat() {
+    return bootstrap || atEachStart || cluster.history.size() == 0 || !pending.isEmpty();
+  }
+
+  /** The operator calls found again if the founding may be lost, or out of habit. */
+  void emptied(SimulatedMember member) {
+    if (called.contains(member.id) && mayRepeat()) {
+      pending.add(member.id);
+    }
   }
 
   /** Does what the application and its operator do before a member's transport starts. */
@@ -74,14 +97,12 @@ final class Founding {
     if (founders.containsKey(member.id)) {
       driver
           .bootstrap(founders.keySet())
-          .onErrorComplete(IllegalStateException.class)
           .subscribe(null, cluster::refused, () -> cluster.count(Probe.BOOTSTRAP, true));
     }
   }
 
   private void found(SimulatedMember member, RaftDriver driver) {
-    boolean first = calls++ == 0;
-    cluster.count(Probe.FOUNDED_AGAIN_AFTER_CRASH, !first && !twice);
+    cluster.count(Probe.FOUNDED_AGAIN_AFTER_CRASH, !called.add(member.id));
     if (cluster.oneIn(4)) {
       member.disk.crashSoon(3, () -> cluster.crash(member));
     }
@@ -91,11 +112,10 @@ final class Founding {
             done -> {
               cluster.count(Probe.FOUNDED_BY_TWO, twice && pending.size() == 1);
               cluster.check(
-                  member.disk.members().voters().contains(member.id),
+                  !member.disk.members().voters().isEmpty(),
                   "%s has founded the cluster before its write",
                   member.id);
             })
-        .onErrorComplete(error -> error instanceof IllegalStateException && !first)
         .subscribe(null, cluster::refused, () -> pending.remove(member.id));
   }
 
@@ -109,6 +129,7 @@ final class Founding {
         && interrupted.add(member.id)) {
       cluster.count(Probe.INTERRUPTED_FOUNDING, true);
       cluster.disconnect(member.id, MemberId.of(message.getFrom()), 5_000);
+      cluster.lostDisks.emptyWithin(3_000);
     }
   }
 }

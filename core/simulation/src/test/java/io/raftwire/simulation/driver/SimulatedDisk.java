@@ -6,6 +6,7 @@ import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.raft.ConfChanges;
 import io.raftwire.raft.LogWrite;
+import io.raftwire.raft.RawNode;
 import io.raftwire.raft.driver.ClusterMembers;
 import io.raftwire.raft.storage.DiskStorage;
 import io.raftwire.raftpb.Entry;
@@ -22,6 +23,8 @@ import io.raftwire.simulation.internal.kernel.SimulationLoop;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -39,12 +42,18 @@ final class SimulatedDisk {
   /** The hard state that no crash may lose. */
   HardState synced = HardState.getDefaultInstance();
 
+  /** Whether the durable log has more than the founding entries. */
+  boolean hasEntryOfLeader;
+
+  /** The changes of members that were passed to the storage and not replaced, by index. */
+  final NavigableMap<Long, Entry> changes = new TreeMap<>();
+
   private final MemberId id;
   private final DriverSimulation cluster;
   // Supplies only the disk's randomness, and runs no events.
   private final SimulationLoop chance;
   private final RunSettings settings;
-  private final Disk disk;
+  private Disk disk;
   private SimulatedProcess process;
   private SimulatedFileSystem files;
   private LogWrite unfinished;
@@ -72,6 +81,7 @@ final class SimulatedDisk {
     }
     unfinished = null;
     synced = storage.hardState();
+    hasEntryOfLeader = storage.term(storage.lastIndex()) > 1;
   }
 
   private void checkRecovery(DiskStorage former) {
@@ -108,6 +118,12 @@ final class SimulatedDisk {
       long previous = entries.get(i - 1).getIndex();
       cluster.check(index == previous + 1, "%s saves entry %s after %s", id, index, previous);
     }
+    if (!entries.isEmpty()) {
+      changes.tailMap(entries.get(0).getIndex()).clear();
+    }
+    entries.stream()
+        .filter(entry -> entry.getType() != EntryType.EntryNormal)
+        .forEach(entry -> changes.put(entry.getIndex(), entry));
     unfinished = write;
     return storage
         .save(write)
@@ -115,6 +131,7 @@ final class SimulatedDisk {
             done -> {
               unfinished = null;
               synced = storage.hardState();
+              hasEntryOfLeader = storage.term(storage.lastIndex()) > 1;
             });
   }
 
@@ -136,6 +153,19 @@ final class SimulatedDisk {
     if (!cluster.oneIn(4)) {
       disk.losePower();
     }
+  }
+
+  /** Replaces the disk of a crashed process by an empty one. */
+  void empty() {
+    release();
+    storage = null;
+    changes.clear();
+    disk = new Disk(chance);
+  }
+
+  /** Returns whether the member completes quorums. Until then, it stores a reserved vote. */
+  boolean isSure() {
+    return synced.getTerm() > 0 && synced.getVote() != RawNode.LOCAL_APPEND_THREAD;
   }
 
   /** Releases the lock that the latest start holds in this JVM, without a further write. */

@@ -242,8 +242,11 @@ final class SimulatedLinks extends InProcessTransport {
     @Override
     public void fail(Throwable cause) {
       boolean proposal = message().getType() == MessageType.MsgProp;
+      // A former leader's heartbeat may refer to an emptied member's former log.
+      boolean stale = member.emptied && message().getType() == MessageType.MsgHeartbeat;
       // A driver that terminates cancels its deliveries, and its stages report the cause.
       if (member.isUp()
+          && !stale
           && !(cause instanceof CancellationException)
           && !(proposal && cluster.isInvalidChange(cause))) {
         cluster.refused(cause);

@@ -30,17 +30,21 @@ final class SimulatedMember {
 
   final MemberId id;
   final SimulatedDisk disk;
-  final ReplicatedCount state;
 
   /** The last response to each context of a read, from all starts. */
   final Map<ByteString, Message> readResponses = new HashMap<>();
 
+  ReplicatedCount state;
   SimulatedLinks transport;
   ComposedService service;
   ClusterMembers members = ClusterMembers.EMPTY;
+  // Unlike those, these outlast a restart.
+  ClusterMembers storedMembers = ClusterMembers.EMPTY;
   boolean removed;
+  boolean emptied;
   long saveStallsUntil;
   long applyStallsUntil;
+  long pausedUntil;
 
   private final DriverSimulation cluster;
   private final History history;
@@ -86,6 +90,20 @@ final class SimulatedMember {
       service.crashed = true;
       disk.crash();
     }
+  }
+
+  void restartEmpty() {
+    crash();
+    disk.empty();
+    state = new ReplicatedCount(id, cluster);
+    storedMembers = ClusterMembers.EMPTY;
+    emptied = true;
+    start();
+  }
+
+  /** Stops all threads for a while, as a garbage collection or a frozen machine does. */
+  void pause(int millis) {
+    pausedUntil = Math.max(pausedUntil, cluster.now + millis);
   }
 
   void dial() {
@@ -152,8 +170,22 @@ final class SimulatedMember {
   // A crash in a system call fails the write that has made it.
   void terminated(Throwable cause) {
     if (threads != null && !(removed && cause instanceof MemberRemovedException)) {
-      cluster.fail(cause);
+      if (!emptied || disk.isSure() || !isLostLog(cause)) {
+        cluster.fail(cause);
+        return;
+      }
+      // Only a leader that has not known the former log accepts this member.
+      cluster.count(Probe.STOPPED_AS_EMPTIED, true);
+      cluster.crash(this);
+      if (cluster.healed || cluster.oneIn(3)) {
+        cluster.crash(cluster.leader());
+      }
     }
+  }
+
+  static boolean isLostLog(Throwable cause) {
+    return cause instanceof IllegalStateException
+        && cause.getMessage().contains("lost acknowledged entries");
   }
 
   void sent(Message message) {
@@ -188,6 +220,7 @@ final class SimulatedMember {
 
   void published(ClusterMembers next) {
     members = next;
+    storedMembers = next;
     List<MemberId> refused = cluster.processes.keySet().stream().filter(next::isRemoved).toList();
     cluster.check(
         refused.isEmpty() || refused.stream().allMatch(disk.members()::isRemoved),
@@ -234,7 +267,9 @@ final class SimulatedMember {
       cluster.after(
           unit.toMillis(delay),
           () -> {
-            if (equals(threads)) {
+            if (equals(threads) && cluster.now < pausedUntil) {
+              schedule(task, pausedUntil - cluster.now, MILLISECONDS);
+            } else if (equals(threads)) {
               task.run();
             }
           });

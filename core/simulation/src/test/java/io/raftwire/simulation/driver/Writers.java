@@ -73,10 +73,15 @@ final class Writers {
     if (cluster.oneIn(30)) {
       cluster.after(cluster.random.nextInt(cluster.oneOf(5, 2_000)), call::dispose);
     }
-    // The timeout is counted in ticks, each of which may be a tenth late.
+    // The timeout is counted in ticks, each of which may be a tenth late. A pause has none.
+    long start = cluster.now;
     cluster.after(
         timeout.toMillis() * 11 / 10 + 300,
-        () -> cluster.check(!isPending(id), "command %s has no outcome after its timeout", id));
+        () ->
+            cluster.check(
+                !isPending(id) || at.pausedUntil > start,
+                "command %s has no outcome after its timeout",
+                id));
   }
 
   private void succeeded(ComposedService service, int id, int position) {

@@ -77,6 +77,8 @@ class FaultTableTest {
     rows.add(new Row("a follower restarts from an old copy", 3, FaultTableTest::oldCopy));
     rows.add(
         new Row("a follower restarts with an empty directory", 3, FaultTableTest::emptyStorage));
+    rows.add(
+        new Row("a follower is emptied beside a dead leader", 3, FaultTableTest::emptiedVoter));
     rows.add(new Row("the only voter has a slow disk", 3, FaultTableTest::slowVoter));
     rows.add(new Row("each write to any disk takes 3 timeouts", 3, c -> slowDisks(c, 3)));
     rows.add(new Row("each write to any disk takes 6 timeouts", 3, c -> slowDisks(c, 6)));
@@ -241,6 +243,27 @@ class FaultTableTest {
         .hasMessageMatching("(?s).*(lost acknowledged entries|another directory).*");
     c.assertMajorityServesAfter(0);
     c.assertNoElection();
+  }
+
+  /** Only the dead leader still has the latest writes, so the others must wait for it. */
+  private static void emptiedVoter(FaultCluster c) {
+    Member emptied = c.follower(0);
+    Member behind = c.follower(1);
+    behind.crash();
+    c.writeCommands(5);
+    c.leader.crash();
+    emptied.crash();
+    emptied.service.emptyStorage();
+    emptied.start();
+    behind.start();
+    c.attempt(c.read(behind));
+    c.run(3 * ELECTION);
+    assertThat(behind.leads()).as("the member without the writes leads").isFalse();
+
+    emptied.crash();
+    c.leader.start();
+    c.await("a leader", ELECTION, () -> c.leader.leads() || behind.leads());
+    c.assertEachWriteAppliedOnce(behind);
   }
 
   /** One member is dead. The one with the longer log must wait for the vote of a slow one. */

@@ -1,0 +1,124 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.driver;
+
+import static io.raftwire.raftpb.MessageType.MsgApp;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftwire.MemberId;
+import io.raftwire.raftpb.ConfChange;
+import io.raftwire.raftpb.ConfChangeType;
+import io.raftwire.raftpb.Entry;
+import io.raftwire.raftpb.EntryType;
+import io.raftwire.raftpb.Message;
+import io.raftwire.raftpb.SnapshotMetadata;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Keeps the logs of two foundings apart. Those have the same cluster id, members and terms, so Raft
+ * would take the entries of one for the other's. The first leader therefore commits a random id
+ * before any command. Each exchange starts with a message that has the id, and a member with
+ * another id takes no part in it.
+ */
+final class FoundingId {
+
+  // This member has not reached the entry with the id.
+  private static final long OPEN = 0;
+  // A snapshot of Go's has replaced that entry.
+  private static final long UNKNOWN = 1;
+  // The first leader was of Go or of release 0.1.0, and has committed no id.
+  private static final long NONE = 2;
+
+  private final long storedCommit;
+  private long replayed;
+  private volatile long id = OPEN;
+
+  FoundingId(long storedCommit) {
+    this.storedCommit = storedCommit;
+  }
+
+  /** Returns the value for a snapshot's metadata. From any thread. */
+  long value() {
+    return id;
+  }
+
+  boolean isOpen() {
+    return id == OPEN;
+  }
+
+  /** Returns a proposal of an id. It changes no member, so every implementation ignores it. */
+  static ConfChange proposal() {
+    long random = ThreadLocalRandom.current().nextLong() | Long.MIN_VALUE;
+    return ConfChange.newBuilder()
+        .setType(ConfChangeType.ConfChangeUpdateNode)
+        .setId(random)
+        .build();
+  }
+
+  /** Notes the next committed entry. */
+  void committed(Entry entry) {
+    replayed = entry.getIndex();
+    if (isOpen() && entry.getTerm() > Recovery.FOUNDING_TERM && !entry.getData().isEmpty()) {
+      id = entry.getType() == EntryType.EntryConfChange ? idIn(entry) : NONE;
+    }
+  }
+
+  private static long idIn(Entry entry) {
+    try {
+      ConfChange change = ConfChange.parseFrom(entry.getData());
+      return change.getNodeId() == 0 && change.getId() < 0 ? change.getId() : NONE;
+    } catch (InvalidProtocolBufferException e) {
+      return NONE; // The loop skips this entry, and logs that.
+    }
+  }
+
+  /** Notes a snapshot that replaces the entries so far. */
+  void restored(SnapshotMetadata snapshot) {
+    replayed = snapshot.getIndex();
+    if (isOpen()) {
+      long absent = snapshot.getMembers().isEmpty() ? UNKNOWN : NONE;
+      id = snapshot.hasFoundingId() ? snapshot.getFoundingId() : absent;
+    }
+  }
+
+  /** Adds the id to a message that can start an exchange. Go's members ignore that field. */
+  Message stamp(Message message) {
+    boolean starts =
+        switch (message.getType()) {
+          case MsgHeartbeat, MsgSnap, MsgVote, MsgPreVote -> true;
+          // With the field, the transport could not use its compact encoding for entries.
+          case MsgApp -> message.getEntriesCount() == 0;
+          default -> false;
+        };
+    return starts && isKnown(id) ? message.toBuilder().setVote(id).build() : message;
+  }
+
+  /**
+   * Returns whether this member may process a message.
+   *
+   * @param leader the leader whose message this member has admitted last, or 0
+   * @throws IllegalStateException if it is from the leader of another founding
+   */
+  boolean admits(Message message, long leader) {
+    if (!isKnown(id)) {
+      return !isOpen() || replayed >= storedCommit;
+    }
+    if (message.getType() == MsgApp && message.getEntriesCount() > 0) {
+      return message.getFrom() == leader;
+    }
+    if (!isKnown(message.getVote()) || message.getVote() == id) {
+      return true;
+    }
+    return switch (message.getType()) {
+      case MsgVote, MsgPreVote -> false;
+      default ->
+          throw new IllegalStateException(
+              "the leader %s belongs to another founding of this cluster, which followed the loss of other members' storages. Each log may have acknowledged writes that the other lacks, so keep a copy of this member's storage. Then remove the member, and add one with a new id and an empty storage"
+                  .formatted(MemberId.of(message.getFrom())));
+    };
+  }
+
+  private static boolean isKnown(long id) {
+    return id != OPEN && id != UNKNOWN;
+  }
+}

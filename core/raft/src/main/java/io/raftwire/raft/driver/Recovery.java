@@ -1,0 +1,222 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.driver;
+
+import static io.raftwire.raftpb.MessageType.MsgApp;
+import static io.raftwire.raftpb.MessageType.MsgHeartbeat;
+import static io.raftwire.raftpb.MessageType.MsgPreVote;
+import static io.raftwire.raftpb.MessageType.MsgPreVoteResp;
+import static io.raftwire.raftpb.MessageType.MsgSnap;
+import static io.raftwire.raftpb.MessageType.MsgVote;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.MemberId;
+import io.raftwire.raft.RaftConfig;
+import io.raftwire.raft.RawNode;
+import io.raftwire.raftpb.HardState;
+import io.raftwire.raftpb.Message;
+import io.raftwire.raftpb.MessageType;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a member that has started empty out of every quorum, since it may have lost votes and
+ * entries (Viewstamped Replication Revisited, section 4.3). Such a member is <i>unsure</i>. It
+ * follows a leader, but does not campaign, confirms no read, and acknowledges nothing that the
+ * leader could commit. {@link UnsureVotes} decides whether its vote counts.
+ *
+ * <p>It becomes sure in one of two ways. It takes part in the founding election, before which there
+ * is nothing to lose. Or it catches up with a leader, and {@link Witnesses} report that they know
+ * no later term. Every quorum to which it belonged before its start has one of them. So no such
+ * quorum has elected a later leader, and this leader has all that they have committed.
+ */
+final class Recovery {
+
+  /** The term of the founding entries, which has no leader. */
+  static final long FOUNDING_TERM = 1;
+
+  private static final Logger log = LoggerFactory.getLogger(RaftDriver.class);
+
+  // Stored as the vote, so that a restart keeps the doubt. No member can have this id.
+  private static final long UNKNOWN_VOTE = RawNode.LOCAL_APPEND_THREAD;
+  private static final ByteString UNSURE = ByteString.copyFromUtf8("Unsure");
+  // An ordinary election, with a split vote, takes less time.
+  private static final int TIMEOUTS_BEFORE_WARNING = 4;
+
+  private final RawNode node;
+  private final RaftConfig config;
+  private boolean unsure;
+  // Whether the next write ends the doubt.
+  private boolean recovered;
+  private boolean founder;
+  private boolean knowsOfLeader;
+  private long blockedTicks;
+
+  // The latest leader with its term, and its commit index after this member's start.
+  private long leader;
+  private long term;
+  private long target;
+  private Witnesses witnesses;
+  private boolean askedInTick;
+
+  Recovery(RawNode node, RaftConfig config, HardState stored) {
+    this.node = node;
+    this.config = config;
+    witnesses = new Witnesses(node);
+    unsure = stored.getVote() == UNKNOWN_VOTE || (stored.getTerm() == 0 && node.lastIndex() == 0);
+    founder = stored.getTerm() <= FOUNDING_TERM || stored.getVote() == config.id();
+  }
+
+  /** Returns whether a heartbeat's response is that of an unsure member. */
+  static boolean isUnsure(Message heartbeatResponse) {
+    return heartbeatResponse.getReject();
+  }
+
+  boolean isUnsure() {
+    return unsure;
+  }
+
+  /**
+   * Returns whether this member may campaign. With only the founding entries, it would hold a
+   * founding election. It must not if it has got those from a leader.
+   */
+  boolean mayLead() {
+    return lastTerm() > FOUNDING_TERM ? !unsure : founder && !knowsOfLeader;
+  }
+
+  private long lastTerm() {
+    return node.termAt(node.lastIndex()).orElse(0);
+  }
+
+  /** Notes a message that the algorithm has processed. */
+  void processed(Message message) {
+    if (knowsOfLeader && !unsure) {
+      return;
+    }
+    MessageType type = message.getType();
+    long current = node.status().term();
+    boolean fromLeader =
+        (type == MsgApp || type == MsgHeartbeat || type == MsgSnap) && message.getTerm() == current;
+    boolean voteRequest = type == MsgVote || type == MsgPreVote;
+    knowsOfLeader |= fromLeader || (voteRequest && message.getLogTerm() > FOUNDING_TERM);
+    if (fromLeader && term != current) {
+      leader = message.getFrom();
+      term = current;
+      target = 0;
+      witnesses = new Witnesses(node);
+      witnesses.add(config.id(), false);
+    }
+    if (type == MsgVote && !knowsOfLeader && node.status().vote() == message.getFrom()) {
+      unsure = false;
+    } else if (type == MsgApp && fromLeader && target == 0) {
+      target = message.getCommit(); // Go's leader does not report it as a witness.
+    } else if (type == MsgPreVoteResp && message.getReject() && message.getTerm() <= current) {
+      witnesses.add(message.getFrom(), message.getContext().isEmpty());
+      target = message.getFrom() == leader ? Math.max(target, message.getCommit()) : target;
+    }
+  }
+
+  /** Returns the hard state to save in the place of the algorithm's. */
+  HardState toSave(HardState state) {
+    unsure &= state.getVote() != config.id(); // It is a candidate of the founding election.
+    if (unsure && !recovered) {
+      return state.toBuilder().setVote(UNKNOWN_VOTE).build();
+    }
+    // It may have voted in this term before its start, so it must not vote again.
+    return state.getVote() == UNKNOWN_VOTE ? state.toBuilder().setVote(config.id()).build() : state;
+  }
+
+  /** Returns what to send in the place of a message, so that it completes no quorum. */
+  Message restrict(Message message, HardState state) {
+    if (!unsure) {
+      return message;
+    }
+    long commit = state.getCommit();
+    Message.Builder sent = message.toBuilder();
+    switch (message.getType()) {
+      case MsgVoteResp -> {
+        if (!message.getReject()) {
+          UnsureVotes.mark(sent, commit, node.termAt(commit).orElse(0));
+        }
+      }
+      case MsgPreVoteResp -> sent.setContext(UNSURE);
+      // The context would confirm a read. No leader gives the reject flag another meaning.
+      case MsgHeartbeatResp -> sent.clearContext().setReject(true);
+      case MsgAppResp -> {
+        // A leader counts only the replicas of its own term's entries (Raft paper, section 5.4.2).
+        long entryTerm = node.termAt(message.getIndex()).orElse(message.getTerm());
+        if (!message.getReject() && entryTerm >= message.getTerm()) {
+          sent.setIndex(Math.min(message.getIndex(), commit));
+        }
+      }
+      default -> {}
+    }
+    return sent.build();
+  }
+
+  /** Returns whether this member can now become sure. Its members are those as of the index. */
+  boolean hasCaughtUp(HardState state, long applied) {
+    return isCurrent(state, applied) && witnesses.includes(leader) && witnesses.meetEveryQuorum();
+  }
+
+  private boolean isCurrent(HardState state, long applied) {
+    return unsure
+        && !recovered
+        && term == state.getTerm()
+        && term == lastTerm()
+        && term > FOUNDING_TERM
+        && applied >= target;
+  }
+
+  /** Ends the doubt with the next write. Returns what to run once that is durable. */
+  Runnable finish() {
+    recovered = true;
+    return () -> unsure = false;
+  }
+
+  /** Like {@link #finish}, by an operator's decision, which may also continue a founding. */
+  Runnable force() {
+    founder = true;
+    knowsOfLeader = false;
+    return finish();
+  }
+
+  /**
+   * Returns the requests for the terms of the missing witnesses. Each is an outdated pre-vote,
+   * which Go's members also reject with their term. A later term deposes this member's leader.
+   */
+  List<Message> askWitnesses(HardState state, long applied, ClusterMembers members) {
+    if (askedInTick || !isCurrent(state, applied)) {
+      return List.of();
+    }
+    askedInTick = true;
+    Message.Builder request =
+        Message.newBuilder()
+            .setType(MsgPreVote)
+            .setFrom(config.id())
+            .setTerm(FOUNDING_TERM)
+            .setIndex(node.lastIndex())
+            .setLogTerm(term);
+    return Stream.concat(Stream.of(leader), members.voters().stream().map(MemberId::value))
+        .distinct()
+        .filter(id -> id != config.id() && !witnesses.includes(id))
+        .map(id -> request.setTo(id).build())
+        .toList();
+  }
+
+  /** Warns once if this member waits for others, and not merely for entries. */
+  void tick(HardState state, long applied, boolean hasLeader) {
+    askedInTick = false;
+    boolean blocked = hasLeader ? isCurrent(state, applied) : knowsOfLeader && !mayLead();
+    blockedTicks = blocked ? blockedTicks + 1 : 0;
+    if (blockedTicks == (long) TIMEOUTS_BEFORE_WARNING * config.electionTicks()) {
+      log.warn(
+          "{}: this member has started with an empty storage, so it may have lost entries. It"
+              + " completes no quorum until it has caught up while enough other voters run. Start"
+              + " those. If they are lost for good, call forceVoting on this member",
+          MemberId.of(config.id()));
+    }
+  }
+}
