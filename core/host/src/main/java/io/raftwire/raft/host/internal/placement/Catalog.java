@@ -232,12 +232,6 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
             .setClusterId(command.getClusterId())
             .setReplicas(command.getReplicas())
             .setPinned(command.getHostsCount() > 0);
-    // An earlier version named all live hosts, and each replica chose among them.
-    if (!group.getPinned() && command.getLiveCount() > command.getReplicas()) {
-      throw new RaftwireException(
-          "hosts of group %d: %d (expected: at most %d; an earlier version has written this log)"
-              .formatted(command.getGroup(), command.getLiveCount(), command.getReplicas()));
-    }
     (group.getPinned() ? command.getHostsList().stream().map(MemberId::of) : live(command))
         .forEach(host -> group.addVoters(requireHost(host).value()));
     require(group.getVotersCount() > 0, "hosts: none (expected: one that is not being removed)");

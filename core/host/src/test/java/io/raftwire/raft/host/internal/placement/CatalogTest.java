@@ -3,11 +3,9 @@
 package io.raftwire.raft.host.internal.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
-import io.raftwire.RaftwireException;
 import io.raftwire.raft.catalog.GroupHealth;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.host.RaftHost;
@@ -270,19 +268,6 @@ class CatalogTest {
     Path file = directory.resolve("snapshot-" + ++index);
     source.snapshot().write(file);
     return file;
-  }
-
-  @Test
-  void aCreationThatLeavesTheChoiceOfHostsToEachReplicaStopsTheCatalog() {
-    CatalogCommand.Builder create =
-        CatalogCommand.newBuilder().setGroup(7).setClusterId(100).setReplicas(3);
-    LongStream.rangeClosed(1, 4).forEach(id -> create.putLive(id, ""));
-    StateMachine.Context context = new StateMachine.Context(1000, 1, Instant.EPOCH, false);
-
-    assertThatThrownBy(() -> catalog.apply(create.build(), context))
-        .isExactlyInstanceOf(RaftwireException.class)
-        .hasMessageContaining("an earlier version has written this log");
-    assertThat(catalog.group(7)).isNull();
   }
 
   /** Returns the groups after a script, or the first rejection, which must change nothing. */

@@ -73,9 +73,7 @@ public record BackupFile(
       ByteBuffer prefix = ByteBuffer.allocate(Envelope.PREFIX_BYTES);
       requireSize(path, file, Envelope.PREFIX_BYTES);
       if (!DurableFiles.read(file, prefix, 0) || !Envelope.BACKUP.matches(prefix)) {
-        throw new IOException(
-            path
-                + " is not a backup (expected: a file that starts with RWBK; the ZIP archives of earlier builds are not read)");
+        throw new IOException(path + " is not a backup (expected: a file that starts with RWBK)");
       }
       int frameBytes = Envelope.BACKUP.frameBytes(path, prefix);
       requireSize(path, file, frameBytes);

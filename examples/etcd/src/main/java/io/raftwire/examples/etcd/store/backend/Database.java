@@ -83,7 +83,7 @@ final class Database implements AutoCloseable {
       file.recordIdentity();
       idle.push(connect());
     } catch (IOException | SQLException e) {
-      RuntimeException failure = file.isLmdb() ? file.unsupported(e) : failure(e);
+      RuntimeException failure = failure(e);
       close();
       throw failure;
     }

@@ -4,13 +4,11 @@ package io.raftwire.examples.etcd.store.backend;
 
 import io.raftwire.internal.file.DurableFiles;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -145,23 +143,5 @@ final class DatabaseFile {
       damageListener.accept(found);
     }
     return found;
-  }
-
-  /** Looks for LMDB's magic number, which follows the header of its first page. */
-  boolean isLmdb() {
-    try (InputStream in = Files.newInputStream(file)) {
-      return HexFormat.of().formatHex(in.readNBytes(20)).contains("dec0efbe");
-    } catch (IOException e) {
-      return false;
-    }
-  }
-
-  BackendException unsupported(Exception cause) {
-    return new BackendException(
-        ("store %s is an LMDB file of an earlier version (expected: SQLite). Save a snapshot with"
-                + " that version and restore it, or remove the member from its cluster and add it"
-                + " again with an empty data directory")
-            .formatted(file),
-        cause);
   }
 }

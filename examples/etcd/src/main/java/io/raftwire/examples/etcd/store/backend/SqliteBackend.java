@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SqliteBackend implements Backend {
 
-  /** The name of the file. Earlier versions used it for LMDB, so none can overlook the other's. */
+  /** The name of the SQLite file. Existing data directories have it, so it must not change. */
   public static final String FILE_NAME = "data.mdb";
 
   private static final String SPILL_PREFIX = "spill-";

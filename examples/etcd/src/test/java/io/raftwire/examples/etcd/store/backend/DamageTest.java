@@ -177,14 +177,14 @@ class DamageTest {
   }
 
   @Test
-  void refusesAnLmdbStoreAndLeavesItUnchanged() throws IOException {
-    byte[] lmdb = new byte[2 * PAGE];
-    ByteBuffer.wrap(lmdb).putInt(16, Integer.reverseBytes(0xBEEFC0DE));
-    Files.write(file, lmdb);
+  void refusesAFileOfAnotherFormatAndLeavesItUnchanged() throws IOException {
+    byte[] foreign = new byte[2 * PAGE];
+    ByteBuffer.wrap(foreign).putInt(16, 0x12345678);
+    Files.write(file, foreign);
     assertThatExceptionOfType(BackendException.class)
         .isThrownBy(() -> new SqliteBackend(directory))
-        .withMessageContainingAll(file.toString(), "LMDB", "snapshot");
-    assertThat(file).hasBinaryContent(lmdb);
+        .withMessageContainingAll(file.toString(), "not a database");
+    assertThat(file).hasBinaryContent(foreign);
   }
 
   private void overwrite(byte[] contents) throws IOException {
