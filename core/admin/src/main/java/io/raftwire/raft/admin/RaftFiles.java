@@ -219,7 +219,7 @@ public final class RaftFiles {
     DurableFiles.createDirectories(directory);
     LockFile lock = LockFile.acquire(directory);
     try (lock) {
-      WriteAheadLog log = new DirectoryReader(directory).log();
+      WriteAheadLog log = openReader(directory).log();
       for (long group : log.groups()) {
         Identity identity = Objects.requireNonNull(log.identity(group));
         if (identity.isAdmitted()) {
@@ -395,7 +395,7 @@ public final class RaftFiles {
     String earlier = null;
     for (int attempt = 1; ; attempt++) {
       try {
-        return reading.from(new DirectoryReader(directory));
+        return reading.from(openReader(directory));
       } catch (IOException e) {
         if (attempt == MAX_ATTEMPTS || e.toString().equals(earlier)) {
           throw e;
@@ -403,6 +403,15 @@ public final class RaftFiles {
         earlier = e.toString();
       }
     }
+  }
+
+  private static DirectoryReader openReader(Path directory) throws IOException {
+    DirectoryReader reader = new DirectoryReader(directory);
+    Owner owner = reader.owner();
+    if (owner != null && owner.kind() == Owner.Kind.APPLICATION) {
+      throw DataDirectory.belongsToDiskStorage(directory);
+    }
+    return reader;
   }
 
   private static void requireDataDirectory(Path directory) throws IOException {
@@ -457,10 +466,6 @@ public final class RaftFiles {
 
   private static Inspection describe(Path directory, DirectoryReader reader) throws IOException {
     Optional<Owner> owner = Optional.ofNullable(reader.owner());
-    if (owner.filter(one -> one.kind() == Owner.Kind.APPLICATION).isPresent()) {
-      throw new IOException(
-          directory + " belongs to a DiskStorage (expected: the directory of a node or host)");
-    }
     List<Inspection.StoredReplica> groups = new ArrayList<>();
     for (long group : reader.log().groups()) {
       GroupLog log = reader.log().group(group);

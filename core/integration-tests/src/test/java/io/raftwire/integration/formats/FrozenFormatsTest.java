@@ -27,12 +27,15 @@ import io.raftwire.TransportRecorder;
 import io.raftwire.integration.testkit.Alarms;
 import io.raftwire.integration.testkit.HostFixture;
 import io.raftwire.integration.testkit.Sum;
+import io.raftwire.internal.file.DurableFiles;
+import io.raftwire.raft.ConfChanges;
 import io.raftwire.raft.admin.RaftFiles;
 import io.raftwire.raft.catalog.Placement;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.driver.ClusterMembers;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
@@ -51,6 +54,7 @@ import io.raftwire.raft.node.internal.proto.NodeProto;
 import io.raftwire.raft.node.internal.proto.Notice;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
 import io.raftwire.raft.node.internal.runtime.PeerMessages;
+import io.raftwire.raft.node.spi.DirectoryLock;
 import io.raftwire.raft.storage.DiskStorage;
 import io.raftwire.raft.storage.internal.directory.DataDirectory;
 import io.raftwire.raft.storage.internal.snapshot.SnapshotDirectory;
@@ -59,8 +63,14 @@ import io.raftwire.raftpb.ConfChange;
 import io.raftwire.raftpb.ConfChangeType;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.EntryType;
+import io.raftwire.raftpb.HardState;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.raftpb.Snapshot;
+import io.raftwire.simulation.internal.disk.Disk;
+import io.raftwire.simulation.internal.disk.SimulatedFileSystem;
+import io.raftwire.simulation.internal.kernel.RunSettings;
+import io.raftwire.simulation.internal.kernel.SimulatedProcess;
+import io.raftwire.simulation.internal.kernel.SimulationLoop;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -72,10 +82,12 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,7 +95,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * Reads what release 0.1.0 has written, and refuses or ignores what a later one may write. If a
@@ -275,13 +289,167 @@ class FrozenFormatsTest extends HostFixture {
     assertLogAndClose(storage);
   }
 
-  // In the previous format, the log's record of a snapshot had the state itself.
+  // At first, format 4 had the state itself in the log's record of a snapshot.
   @Test
-  void aDiskStorageRefusesAnEarlierFormatAndChangesNothing() throws IOException {
-    Map<Path, ByteString> before = contents(unpack("previous-storage", root));
+  void migratesADiskStorageWhoseLogHasTheState() throws IOException {
+    unpack("previous-storage", root);
 
-    assertFails(openStorage(root)).hasMessageEndingWith("format version 4 (expected: 5)");
+    for (int start = 0; start < 2; start++) {
+      DiskStorage storage = get(openStorage(root));
+      assertThat(formatVersion(root)).isEqualTo(5);
+      assertThat(storage.snapshot().orElseThrow().getData().toStringUtf8()).isEqualTo("state");
+      assertLogAndClose(storage);
+    }
+  }
+
+  // The entries 1 to 6 have added the voters 1, 2 and 3 and the learner 4, removed 3, and moved 2.
+  // The snapshot "state" covers them, except in "none". Term 2 has replaced the entries 8 to 10 by
+  // two others. "received" has installed its snapshot, and was killed.
+  @ParameterizedTest
+  @ValueSource(strings = {"none", "message", "file", "received"})
+  void migratesADiskStorageOfFormat4(String kind) throws IOException {
+    Path directory = unpack("storage-4", root).resolve(kind);
+
+    for (int start = 0; start < 2; start++) {
+      DiskStorage storage = get(openStorage(directory));
+      assertThat(formatVersion(directory)).isEqualTo(5);
+      assertWholeAndClose(storage, kind);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "previous-storage, ''",
+    "storage-4, none",
+    "storage-4, message",
+    "storage-4, file",
+    "storage-4, received"
+  })
+  @Tag("long")
+  void aMigrationSurvivesACrashAtEachSystemCall(String fixture, String kind) throws IOException {
+    Map<Path, ByteString> files = contents(unpack(fixture, root).resolve(kind));
+    for (int seed = 0; seed < 4; seed++) {
+      int call = 1;
+      while (crashesAt(call, seed, kind, files)) {
+        call++;
+      }
+      assertThat(call).isGreaterThan(8);
+    }
+  }
+
+  /** Kills the first start, with a power loss unless the seed is 0, and verifies the next one. */
+  private boolean crashesAt(int call, int seed, String kind, Map<Path, ByteString> files)
+      throws IOException {
+    SimulationLoop loop = new SimulationLoop(1000L * seed + call, null);
+    Disk disk = new Disk(loop);
+    SimulatedProcess first = new SimulatedProcess(loop, "1", new RunSettings(loop, true));
+    SimulatedFileSystem crashing = new SimulatedFileSystem(disk, first);
+    for (Map.Entry<Path, ByteString> each : files.entrySet()) {
+      String name = root.resolve(kind).relativize(each.getKey()).toString();
+      Path file = crashing.getPath("/data", name.replace('\\', '/'));
+      DurableFiles.createDirectories(file.getParent());
+      DurableFiles.replace(file, each.getValue().asReadOnlyByteBuffer());
+    }
+
+    crashing.crashAt(call, first::kill);
+    try {
+      get(recoverStorage(crashing).close().onErrorComplete(e -> !first.alive()));
+    } catch (IOException e) {
+      assertThat(first.alive()).as("%s", e).isFalse();
+    }
+    boolean crashed = !first.alive();
+    first.kill();
+    if (seed != 0) {
+      disk.losePower();
+    }
+
+    SimulatedProcess second = new SimulatedProcess(loop, "1", new RunSettings(loop, true));
+    SimulatedFileSystem restarted = new SimulatedFileSystem(disk, second);
+    DiskStorage storage = recoverStorage(restarted);
+    if (kind.isEmpty()) {
+      assertThat(storage.snapshot().orElseThrow().getData().toStringUtf8()).isEqualTo("state");
+      assertLogAndClose(storage);
+    } else {
+      assertWholeAndClose(storage, kind);
+    }
+    disk.losePower();
+    assertThat(formatVersion(restarted.getPath("/data"))).isEqualTo(5);
+    return crashed;
+  }
+
+  @Test
+  void aRefusedDirectoryOfFormat4IsNotMigrated() throws IOException {
+    Path backup = unpack("backup", root).resolve("raft.backup");
+    Path killed = unpack("storage-4", root).resolve("received");
+    Path damagedSnapshot = root.resolve("file");
+    Files.writeString(DurableFiles.list(damagedSnapshot.resolve("snap")).get(0), "stale");
+    Path lostLog = root.resolve("none");
+    Files.delete(DurableFiles.list(lostLog.resolve("log")).get(0));
+    Map<Path, ByteString> before = contents(root);
+
+    assertFails(DiskStorage.open(killed, id(2), ClusterId.of(7)))
+        .hasMessageContaining("belongs to member 1 of cluster 7");
+    assertFails(DiskStorage.open(killed, id(1), ClusterId.of(8)))
+        .hasMessageContaining("belongs to member 1 of cluster 7");
+    assertFails(openStorage(damagedSnapshot)).hasMessageContaining("is damaged");
+    assertFails(openStorage(lostLog)).hasMessageContaining("missing");
+    try (DirectoryLock running = DirectoryLock.tryAcquire(killed)) {
+      assertFails(openStorage(running.directory())).hasMessageContaining("is in use");
+    }
+    assertFails(node(killed).build().start()).hasMessageContaining("belongs to a DiskStorage");
+    for (ThrowingCallable tool :
+        List.<ThrowingCallable>of(
+            () -> RaftFiles.inspect(killed),
+            () -> RaftFiles.verify(killed),
+            () -> RaftFiles.dump(killed, Set.of(), 1, 9, item -> {}),
+            () -> RaftFiles.restore(backup, killed),
+            () -> RaftFiles.forceNewCluster(killed, ClusterId.of(7)),
+            () -> RaftFiles.skipCommand(killed, 0, 1))) {
+      assertThatThrownBy(tool).hasMessageContaining("belongs to a DiskStorage");
+    }
+
     assertThat(contents(root)).isEqualTo(before);
+  }
+
+  private static void assertWholeAndClose(DiskStorage storage, String kind) throws IOException {
+    ClusterMembers members = ClusterMembers.EMPTY;
+    if (kind.equals("none")) {
+      assertThat(storage.snapshot()).isEmpty();
+      for (Entry entry : storage.entries(1, 7, Long.MAX_VALUE)) {
+        members = members.apply(ConfChanges.decode(entry));
+      }
+    } else {
+      Snapshot snapshot = storage.snapshot().orElseThrow();
+      String state =
+          kind.equals("file")
+              ? Files.readString(storage.snapshotStore().file(snapshot.getMetadata()))
+              : snapshot.getData().toStringUtf8();
+      assertThat(state).isEqualTo("state");
+      assertThat(snapshot.getMetadata().getIndex()).isEqualTo(6);
+      assertThat(storage.firstIndex()).isEqualTo(7);
+      members = members.restore(snapshot.getMetadata());
+    }
+    assertThat(members.voters()).containsExactly(id(1), id(2));
+    assertThat(members.learners()).containsExactly(id(4));
+    assertThat(members.isRemoved(id(3))).isTrue();
+    assertThat(members.urls(id(1))).contains(PeerUrls.of("http://a:2380"));
+    assertThat(members.urls(id(2))).contains(PeerUrls.of("http://moved:2380"));
+    assertThat(members.urls(id(4))).contains(PeerUrls.of("http://d:2380"));
+    assertThat(storage.hardState())
+        .isEqualTo(HardState.newBuilder().setTerm(2).setVote(2).setCommit(8).build());
+    assertThat(storage.entries(7, storage.lastIndex() + 1, Long.MAX_VALUE))
+        .extracting(entry -> entry.getTerm() + " " + entry.getData().toStringUtf8())
+        .containsExactly("1 command 7", "2 command 8", "2 command 9");
+    get(storage.close());
+  }
+
+  private static int formatVersion(Path directory) throws IOException {
+    return ByteBuffer.wrap(Files.readAllBytes(directory.resolve("raft.identity"))).getInt(4);
+  }
+
+  private static DiskStorage recoverStorage(SimulatedFileSystem files) throws IOException {
+    return DiskStorage.recover(
+        files.getPath("/data"), id(1), ClusterId.of(7), Schedulers.immediate());
   }
 
   private static Mono<DiskStorage> openStorage(Path directory) {

@@ -24,6 +24,7 @@ import io.raftwire.raft.driver.ManagedStorage;
 import io.raftwire.raft.storage.internal.directory.DataDirectory;
 import io.raftwire.raft.storage.internal.directory.DirectoryReader;
 import io.raftwire.raft.storage.internal.identity.IdentityFile;
+import io.raftwire.raft.storage.internal.identity.LockFile;
 import io.raftwire.raft.storage.internal.identity.Owner;
 import io.raftwire.raft.storage.internal.wal.GroupLog;
 import io.raftwire.raftpb.ConfState;
@@ -70,9 +71,12 @@ public final class DiskStorage implements FileBackedStorage, ManagedStorage {
   private static final int CACHE_ENTRIES = 10_000;
   private static final long MIN_SPARED_BYTES = 256 << 20;
 
+  // No member has this id. A vote for it records that this member has started empty.
+  private static final long STARTED_EMPTY = -1;
+
   // A new volume has the first of these. An interrupted first start leaves the others.
   private static final Set<String> FILES_WITHOUT_OWNER =
-      Set.of("lost+found", "raft.lock", "log", IdentityFile.NAME + ".tmp");
+      Set.of("lost+found", "log", IdentityFile.NAME + ".tmp");
 
   private final Path path;
   private final Owner owner;
@@ -122,7 +126,8 @@ public final class DiskStorage implements FileBackedStorage, ManagedStorage {
 
   /**
    * Locks the member's directory, verifies the latest snapshot, and reads the entries after it. A
-   * missing directory is created. A last write that a crash has left incomplete is erased.
+   * missing directory is created. A last write that a crash has left incomplete is erased. A
+   * directory of format 4 is migrated, after which a build that writes that format refuses it.
    *
    * @return fails with an {@link IOException} that names the directory if it is damaged, in use, or
    *     belongs to another member, cluster or program. The directory is then unchanged.
@@ -167,7 +172,7 @@ public final class DiskStorage implements FileBackedStorage, ManagedStorage {
     if (Files.exists(path)) {
       verify(path, owner);
     }
-    DataDirectory opened = DataDirectory.open(path, SEGMENT_BYTES, CACHE_BYTES);
+    DataDirectory opened = DataDirectory.open(path, lockAndMigrate(), SEGMENT_BYTES, CACHE_BYTES);
     try {
       opened.claim(owner);
       if (opened.log().hadTornTail()) {
@@ -188,6 +193,18 @@ public final class DiskStorage implements FileBackedStorage, ManagedStorage {
     }
   }
 
+  private LockFile lockAndMigrate() throws IOException {
+    DurableFiles.createDirectories(path);
+    LockFile held = LockFile.acquire(path);
+    try {
+      new IdentityFile(path).migrate();
+      return held;
+    } catch (Throwable e) {
+      DurableFiles.closeAfter(e, held);
+      throw e;
+    }
+  }
+
   private GroupLog disk() {
     GroupLog opened = disk;
     if (opened == null) {
@@ -204,7 +221,9 @@ public final class DiskStorage implements FileBackedStorage, ManagedStorage {
       // A member that ignored another program's log would forget its votes and entries.
       for (Path file : DurableFiles.list(path)) {
         String name = DurableFiles.name(file);
-        if (!FILES_WITHOUT_OWNER.contains(name) && !name.startsWith(".")) {
+        if (!FILES_WITHOUT_OWNER.contains(name)
+            && !LockFile.isLockFile(name)
+            && !name.startsWith(".")) {
           throw new IOException(
               "%s contains %s (expected: an empty directory, or that of %s)"
                   .formatted(path, name, describe(expected)));
@@ -232,8 +251,10 @@ public final class DiskStorage implements FileBackedStorage, ManagedStorage {
       return "";
     }
     GroupLog stored = reader.log().group(DataDirectory.DEFAULT_GROUP);
+    HardState state = stored.hardState();
+    boolean neverVoted = state.getTerm() == 0 || state.getVote() == STARTED_EMPTY;
     return "; ClusterId.of depends on the name and the founders' URLs, including their scheme. "
-        + (stored.lastIndex() == 0 && stored.hardState().getTerm() == 0
+        + (stored.lastIndex() == 0 && neverVoted
             ? "The directory has no entry and no vote, so you can delete it"
             : "Start with those with which the cluster was founded");
   }
@@ -395,7 +416,10 @@ public final class DiskStorage implements FileBackedStorage, ManagedStorage {
     return Snapshot.newBuilder().setMetadata(metadata).build();
   }
 
-  /** Reverses {@link #store}. */
+  /**
+   * Reverses {@link #store}. A record without a checksum has the state itself, as in the first
+   * directories of format 4. It stays in the log until the next snapshot.
+   */
   private Snapshot load(Snapshot record) throws IOException {
     SnapshotMetadata metadata = record.getMetadata();
     if (!metadata.hasFileChecksum()) {

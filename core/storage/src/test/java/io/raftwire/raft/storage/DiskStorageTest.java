@@ -199,6 +199,21 @@ class DiskStorageTest {
     assertRefused(directory, MEMBER, ClusterId.of(3), "with which the cluster was founded");
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {0, 3})
+  void theVoteOfAMemberThatStartedEmptyIsStoredAndCountsAsNoVote(long term) throws IOException {
+    HardState startedEmpty = HardState.newBuilder().setTerm(term).setVote(-1).build();
+    reopen(other);
+    await(save(null, List.of(), startedEmpty));
+    copy(other, directory);
+    reopen(directory);
+
+    assertThat(storage.hardState().getVote()).isEqualTo(-1);
+    assertThat(storage.hardState().getTerm()).isEqualTo(term);
+    assertThat(storage.lastIndex()).isZero();
+    assertRefused(other, MEMBER, ClusterId.of(3), "so you can delete it");
+  }
+
   @Test
   void aNodeRefusesTheDirectory() throws IOException {
     close();

@@ -107,6 +107,10 @@ public final class DataDirectory {
       checkSizes(segmentBytes, cacheBytes);
       finishSettingAside(directory);
       IdentityFile identityFile = new IdentityFile(directory);
+      // A DiskStorage has migrated its directory by now. The recovery would do so for any caller.
+      if (identityFile.needsMigration()) {
+        throw belongsToDiskStorage(directory);
+      }
       if (identityFile.owner() == null) {
         requireNoSnapshots(directory.resolve(SNAPSHOTS), identityFile.path());
       }
@@ -124,6 +128,12 @@ public final class DataDirectory {
       DurableFiles.closeAfter(e, lock);
       throw e;
     }
+  }
+
+  /** Returns the error for a {@code DiskStorage}'s directory that is given to another program. */
+  public static IOException belongsToDiskStorage(Path directory) {
+    return new IOException(
+        directory + " belongs to a DiskStorage (expected: the directory of a node or host)");
   }
 
   /**

@@ -27,6 +27,8 @@ public enum Envelope {
    * sequence of versions with {@link #IDENTITY}, so the next version of either is 6.
    */
   APPLICATION_IDENTITY(0x52574944, 5, 16 << 20), // RWID
+  /** What {@link #APPLICATION_IDENTITY} has replaced. It has the same body, and is only read. */
+  APPLICATION_IDENTITY_4(0x52574944, 4, 16 << 20), // RWID
   MANIFEST(0x5257534e, 1, 1 << 30), // RWSN
   CHECKPOINT(0x52574350, 1, 1 << 30), // RWCP
   SKIPS(0x5257534b, 1, 16 << 20), // RWSK
@@ -63,6 +65,11 @@ public enum Envelope {
   /** Returns whether at least four bytes start with this frame's magic number. */
   public boolean matches(ByteBuffer prefix) {
     return prefix.getInt(0) == magic;
+  }
+
+  /** Returns whether a frame has this version, given at least its prefix. */
+  public boolean hasVersion(ByteBuffer prefix) {
+    return prefix.getInt(4) == version;
   }
 
   /** Returns the size of a whole frame, given at least its prefix. */

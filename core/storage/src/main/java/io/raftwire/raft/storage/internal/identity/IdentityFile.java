@@ -38,6 +38,7 @@ public final class IdentityFile {
   private volatile @Nullable Owner owner;
   private volatile @Nullable LogExtent extent;
   private volatile long promiseNanos;
+  private volatile boolean outdated;
 
   public IdentityFile(Path directory) throws IOException {
     file = directory.resolve(NAME);
@@ -46,7 +47,10 @@ public final class IdentityFile {
     }
     ByteBuffer frame = Envelope.IDENTITY.frame(file);
     int code = frame.getInt(Envelope.PREFIX_BYTES);
-    ByteBuffer in = envelope(code).body(file, frame);
+    outdated =
+        envelope(code) == Envelope.APPLICATION_IDENTITY
+            && Envelope.APPLICATION_IDENTITY_4.hasVersion(frame);
+    ByteBuffer in = (outdated ? Envelope.APPLICATION_IDENTITY_4 : envelope(code)).body(file, frame);
     if (in.remaining() != BYTES && in.remaining() != BYTES + Long.BYTES) {
       throw new CorruptedDataException(file, "unexpected length " + in.remaining());
     }
@@ -82,6 +86,23 @@ public final class IdentityFile {
 
   public long promiseNanos() {
     return promiseNanos;
+  }
+
+  /** Returns whether the directory is that of a {@code DiskStorage} of format 4. */
+  public boolean needsMigration() {
+    return outdated;
+  }
+
+  /**
+   * Raises a {@code DiskStorage} from format 4 to 5, in one atomic and durable step. Every log and
+   * snapshot of format 4 is valid in format 5, so no other file changes. This must precede any
+   * other write, because the first builds of format 4 would take a later snapshot for an empty one.
+   */
+  public synchronized void migrate() throws IOException {
+    if (outdated) {
+      write(requireNonNull(owner), requireNonNull(extent));
+      outdated = false;
+    }
   }
 
   /** Replaces the promise of a directory that has an owner. */

@@ -29,9 +29,10 @@ import org.jspecify.annotations.Nullable;
  * Keeps other processes, and other users in this process, out of a directory. Thread-safe.
  *
  * <p>A process loses a POSIX lock when it closes any descriptor of the file, as it does when it
- * copies the directory. So the holder also writes its process id, its start time and the
- * directory's inode into the file, and the directory is in use while that process runs. A process
- * that cannot see the holder, such as one in another container, relies on the POSIX lock alone.
+ * copies the directory. So the holder also keeps a {@link HolderFile} open. That needs Linux, and a
+ * volume without {@code noexec}. For other systems, and for release 0.1.0, the holder writes its
+ * process id, its start time and the directory's inode into the lock file: the directory is in use
+ * while that process is seen to run.
  */
 public final class LockFile implements Closeable {
 
@@ -45,13 +46,20 @@ public final class LockFile implements Closeable {
   private final Path directory;
   private final Path key;
   private final FileChannel channel;
+  private final @Nullable HolderFile holder;
   private final AtomicBoolean borrowed = new AtomicBoolean();
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  private LockFile(Path directory, Path key, FileChannel channel) {
+  private LockFile(Path directory, Path key, FileChannel channel, @Nullable HolderFile holder) {
     this.directory = directory;
     this.key = key;
     this.channel = channel;
+    this.holder = holder;
+  }
+
+  /** Returns whether a file of that name belongs to the lock. */
+  public static boolean isLockFile(String name) {
+    return name.equals(NAME) || HolderFile.NAME.matcher(name).matches();
   }
 
   /**
@@ -82,6 +90,7 @@ public final class LockFile implements Closeable {
       throw new InUse("this process");
     }
     FileChannel channel = null;
+    HolderFile holder = null;
     try {
       channel = DurableFiles.open(directory.resolve(NAME), CREATE, READ, WRITE);
       try {
@@ -92,11 +101,16 @@ public final class LockFile implements Closeable {
         throw new InUse("this process");
       }
       if (hasProcesses(directory)) {
+        holder = new HolderFile(key);
+        if (!holder.tryHold()) {
+          throw new InUse("another process");
+        }
         claim(directory, channel);
       }
-      return new LockFile(directory, key, channel);
+      return new LockFile(directory, key, channel, holder);
     } catch (Throwable e) {
       try {
+        DurableFiles.closeAfter(e, holder);
         DurableFiles.closeAfter(e, channel);
       } finally {
         HELD.remove(key);
@@ -162,7 +176,8 @@ public final class LockFile implements Closeable {
     if (closed.getAndSet(true)) {
       return;
     }
-    try (channel) {
+    try (channel;
+        holder) {
       if (hasProcesses(directory)) {
         // Unlike the channel, this cannot be interrupted, which would leave the holder recorded.
         Files.newOutputStream(key.resolve(NAME), WRITE, TRUNCATE_EXISTING).close();

@@ -1,0 +1,103 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.storage.internal.identity;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.raftwire.internal.file.DurableFiles;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The file {@code raft.<random>.lock}, which the holder of a directory keeps open for writing.
+ *
+ * <p>Linux refuses to execute such a file, with {@code ETXTBSY}. That lasts exactly as long as the
+ * holder's own descriptor, whatever else the holder opens and closes, and is visible from every
+ * container. Java 17 has neither {@code flock} nor open file description locks, and a socket file
+ * would make {@link Files#copy} fail. The file names a directory as its interpreter, so the attempt
+ * to execute it always fails, and nothing runs.
+ *
+ * <p>Each process opens its own file before it tests the others. So of two that start together, at
+ * least one finds the other.
+ */
+final class HolderFile implements Closeable {
+
+  static final Pattern NAME = Pattern.compile("raft\\.[0-9a-f]{16}\\.lock");
+
+  // The JDK reports the errno only in a message: "error=26, ..." or, in JDK 25, "error: 26 (...)".
+  private static final Pattern ETXTBSY = Pattern.compile("error(=|: )26\\b");
+
+  private final Path directory;
+  private final Path file;
+  private final byte[] content;
+  private @Nullable FileChannel channel;
+
+  /** Creates no file yet. The directory is an absolute path on the default file system. */
+  HolderFile(Path directory) throws IOException {
+    this.directory = directory;
+    file = directory.resolve("raft.%016x.lock".formatted(ThreadLocalRandom.current().nextLong()));
+    // With the inode, the file does not hold a copy of the directory, even as a hard link.
+    Object inode = Files.readAttributes(directory, BasicFileAttributes.class).fileKey();
+    content = ("#!/ " + inode + "\n").getBytes(UTF_8);
+  }
+
+  /**
+   * Opens this file, and deletes those that killed holders have left. Call {@link #close} whatever
+   * the outcome.
+   *
+   * @return false if another process holds the directory
+   */
+  boolean tryHold() throws IOException {
+    try {
+      channel = DurableFiles.open(file, CREATE_NEW, WRITE);
+      Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+      DurableFiles.write(channel, ByteBuffer.wrap(content), 0);
+    } catch (IOException | UnsupportedOperationException e) {
+      // A member must be able to start on a full disk, and on a volume without permissions.
+    }
+    for (Path other : DurableFiles.list(directory)) {
+      if (NAME.matcher(DurableFiles.name(other)).matches() && !other.equals(file)) {
+        if (isHeld(other)) {
+          return false;
+        }
+        Files.deleteIfExists(other);
+      }
+    }
+    return true;
+  }
+
+  private boolean isHeld(Path other) {
+    try (InputStream in = Files.newInputStream(other, NOFOLLOW_LINKS)) {
+      // Any other content could be a program.
+      if (Arrays.equals(in.readNBytes(content.length + 1), content)) {
+        new ProcessBuilder(other.toString()).start().destroy();
+      }
+      return false;
+    } catch (IOException e) {
+      return ETXTBSY.matcher(String.valueOf(e.getCause())).find();
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (FileChannel held = channel) {
+      if (held != null) {
+        Files.deleteIfExists(file);
+      }
+    }
+  }
+}
