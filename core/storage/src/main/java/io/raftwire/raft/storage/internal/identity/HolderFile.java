@@ -16,7 +16,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
@@ -64,10 +63,9 @@ final class HolderFile implements Closeable {
   boolean tryHold() throws IOException {
     try {
       channel = DurableFiles.open(file, CREATE_NEW, WRITE);
-      Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
       DurableFiles.write(channel, ByteBuffer.wrap(content), 0);
-    } catch (IOException | UnsupportedOperationException e) {
-      // A member must be able to start on a full disk, and on a volume without permissions.
+    } catch (IOException e) {
+      // A member must be able to start on a full disk, with the POSIX lock alone.
     }
     for (Path other : DurableFiles.list(directory)) {
       if (NAME.matcher(DurableFiles.name(other)).matches() && !other.equals(file)) {
@@ -82,8 +80,10 @@ final class HolderFile implements Closeable {
 
   private boolean isHeld(Path other) {
     try (InputStream in = Files.newInputStream(other, NOFOLLOW_LINKS)) {
-      // Any other content could be a program.
-      if (Arrays.equals(in.readNBytes(content.length + 1), content)) {
+      // Any other content could be a program. The permission stays, since another process may be
+      // testing the file too.
+      if (Arrays.equals(in.readNBytes(content.length + 1), content)
+          && other.toFile().setExecutable(true)) {
         new ProcessBuilder(other.toString()).start().destroy();
       }
       return false;
