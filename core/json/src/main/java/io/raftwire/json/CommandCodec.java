@@ -45,8 +45,10 @@ final class CommandCodec<T> implements Codec<T> {
 
   @Override
   public T decode(ByteString bytes) throws IOException {
-    if (!bytes.isValidUtf8()) {
-      throw new IOException("invalid bytes (expected: UTF-8)");
+    // Without its byte order mark, UTF-16 is often valid UTF-8, with a zero in its first character.
+    if (!bytes.isValidUtf8()
+        || (bytes.size() > 1 && (bytes.byteAt(0) == 0 || bytes.byteAt(1) == 0))) {
+      throw new IOException("invalid bytes, such as UTF-16 or ISO 8859-1 (expected: UTF-8)");
     }
     T command = mapping.read(bytes);
     try {
@@ -76,6 +78,10 @@ final class CommandCodec<T> implements Codec<T> {
   // new field. And each member would run the initializer of a missing field by itself.
   @Override
   public ByteString normalize(T command, ByteString received) throws IOException {
-    return encode(command);
+    ByteString entry = encode(command);
+    if (!entry.equals(received)) {
+      mapping.checkNumbers(received);
+    }
+    return entry;
   }
 }

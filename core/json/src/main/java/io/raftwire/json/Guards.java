@@ -31,6 +31,7 @@ import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.type.ArrayType;
 
 /** Refuses the values in a command that would stop the members or make them differ. */
 @SuppressWarnings("serial")
@@ -56,8 +57,9 @@ final class Guards extends ValueDeserializerModifier {
       ValueDeserializer<?> deserializer) {
     Class<?> type = description.getBeanClass();
     checkType(type);
+    ValueDeserializer<?> checked = Numbers.checked(type, deserializer);
     if (!(deserializer instanceof BeanDeserializerBase bean)) {
-      return type == BigDecimal.class ? new Guarded(deserializer, own -> List.of()) : deserializer;
+      return type == BigDecimal.class ? new Guarded(deserializer, own -> List.of()) : checked;
     }
     boolean isOneValue = description.get().findJsonValueAccessor() != null;
     List<String> decoded =
@@ -75,7 +77,16 @@ final class Guards extends ValueDeserializerModifier {
               .map(one -> new Property(one, one.typeIn(owner, config.getTypeFactory())))
               .toList();
         };
-    return new Guarded(bean, own -> known.computeIfAbsent(own, find));
+    return new Guarded(checked, own -> known.computeIfAbsent(own, find));
+  }
+
+  @Override
+  public ValueDeserializer<?> modifyArrayDeserializer(
+      DeserializationConfig config,
+      ArrayType type,
+      BeanDescription.Supplier description,
+      ValueDeserializer<?> deserializer) {
+    return Numbers.checked(type.getRawClass(), deserializer);
   }
 
   @Override
@@ -83,7 +94,7 @@ final class Guards extends ValueDeserializerModifier {
       DeserializationConfig config, JavaType type, KeyDeserializer keys) {
     checkType(type.getRawClass());
     return !type.hasRawClass(BigDecimal.class)
-        ? keys
+        ? Numbers.checked(type.getRawClass(), keys)
         : new KeyDeserializer() {
           @Override
           public Object deserializeKey(String key, DeserializationContext context) {

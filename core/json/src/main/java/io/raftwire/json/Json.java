@@ -41,6 +41,10 @@ public final class Json {
    * nesting, a decimal with more than 1,000 digits before or after its point, and a type of the JDK
    * that is not a plain value, such as {@code InetAddress}.
    *
+   * <p>It refuses a number for a date, a time or a duration, unless the field's {@code @JsonFormat}
+   * has a numeric shape, and a number outside the range of its field. {@link Codec#normalize} also
+   * refuses those that a committed entry may have, such as an integer that a double would round.
+   *
    * @param type a class, or a parameterized type without type variables
    * @param maxRequestBytes the {@linkplain Codec#maxRequestBytes max size} of a remote client's
    *     request, at least 1. With colliding hashes, the time to decode a set grows with its square.
@@ -82,7 +86,8 @@ public final class Json {
    * have 128 levels of nesting.
    *
    * <p>Encoding decodes its own output and compares it with the state, field by field. If they
-   * differ, it throws a {@code RaftwireException} that names the field.
+   * differ, it throws a {@code RaftwireException} that names the field. So it does for a mutable
+   * object in two places, and for a map that would lose its access order.
    *
    * @param type a class, or a parameterized type without type variables
    * @throws io.raftwire.RaftwireException if JSON cannot restore the declared type of a field

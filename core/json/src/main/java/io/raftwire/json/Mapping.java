@@ -71,6 +71,8 @@ final class Mapping<T> {
   // Jackson recurses. With 1,000 levels, a restore can overflow the stack on every replica.
   static final int MAX_DEPTH = 128;
 
+  private static final ByteString BOM = ByteString.copyFromUtf8("\uFEFF");
+
   /** An escaped surrogate, or an escaped backslash, which does not start another escape. */
   private static final Pattern ESCAPE =
       Pattern.compile("\\\\(?:u([dD][89a-fA-F]\\p{XDigit}{2})|\\\\)");
@@ -117,6 +119,7 @@ final class Mapping<T> {
     TextForm.ALL.forEach(form -> form.addTo(module));
     if (isCommand) {
       module.setDeserializerModifier(new Guards());
+      Numbers.addTo(module);
     }
     return JsonMapper.builder(factory)
         .annotationIntrospector(new Annotations())
@@ -155,6 +158,15 @@ final class Mapping<T> {
   }
 
   T read(ByteString json) throws IOException {
+    return read(reader, json);
+  }
+
+  /** Throws if a command that is not in the log yet has a number that would change. */
+  void checkNumbers(ByteString json) throws IOException {
+    var unused = read(reader.withAttribute(Numbers.BEFORE_LOG, true), json);
+  }
+
+  private T read(ObjectReader reader, ByteString json) throws IOException {
     try {
       return reader.readValue(text(json));
     } catch (InvalidNullException e) {
@@ -168,11 +180,11 @@ final class Mapping<T> {
   }
 
   /**
-   * Returns JSON with its surrogates unescaped. Jackson writes a lone one in a map's key as an
-   * escape, but refuses to read that.
+   * Returns JSON without a byte order mark, and with its surrogates unescaped. Jackson writes a
+   * lone one in a map's key as an escape, but refuses to read that.
    */
   static String text(ByteString json) {
-    String text = json.toStringUtf8();
+    String text = json.substring(json.startsWith(BOM) ? BOM.size() : 0).toStringUtf8();
     return !text.contains("\\u")
         ? text
         : ESCAPE

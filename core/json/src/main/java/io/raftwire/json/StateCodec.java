@@ -7,7 +7,6 @@ import io.raftwire.RaftwireException;
 import io.raftwire.raft.client.Codec;
 import java.io.IOException;
 import java.lang.reflect.Array;
-import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -23,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -30,8 +30,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.Spliterator;
+import java.util.WeakHashMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +49,8 @@ final class StateCodec<T> implements Codec<T> {
           Set.class,
           EnumMap.class,
           EnumSet.class,
+          IdentityHashMap.class,
+          WeakHashMap.class,
           SortedMap.class,
           SortedSet.class,
           LinkedHashMap.class,
@@ -55,6 +59,9 @@ final class StateCodec<T> implements Codec<T> {
   // Such a view may hide a sorted collection.
   private static final Pattern WRAPPER =
       Pattern.compile("java\\.util\\.Collections\\$(Synchronized|Checked|SetFromMap)");
+
+  /** The application's objects with their latest copies, and the places of mutable objects. */
+  private record Seen(IdentityHashMap<Object, Object> copies, SharedObjects shared) {}
 
   private final Mapping<T> json;
 
@@ -73,7 +80,7 @@ final class StateCodec<T> implements Codec<T> {
     } catch (IOException e) {
       throw invalid("state", e);
     }
-    compare("state", state, copy, new IdentityHashMap<>());
+    compare("state", state, copy, new Seen(new IdentityHashMap<>(), new SharedObjects()));
     return bytes;
   }
 
@@ -120,11 +127,8 @@ final class StateCodec<T> implements Codec<T> {
   /** Compares a value with its decoded copy. Messages omit the values, which may be secret. */
   @SuppressWarnings("ReferenceEquality") // A shared object must stay one object.
   private static void compare(
-      String path,
-      @Nullable Object value,
-      @Nullable Object copy,
-      IdentityHashMap<Object, Object> copies) {
-    if (value == null || copy == null) {
+      String path, @Nullable Object value, @Nullable Object copy, Seen seen) {
+    if (value == null || copy == null || value == copy) {
       require(value == copy, path, "it would have another value");
       return;
     }
@@ -146,37 +150,45 @@ final class StateCodec<T> implements Codec<T> {
         path,
         "JSON does not store its capacity (expected: an unbounded queue, and a limit in apply)");
     List<StoredField> fields = StoredField.of(type);
-    if (!fields.isEmpty()) {
-      Object earlier = copies.put(value, copy);
-      if (earlier == copy) {
-        return;
-      }
-      require(
-          earlier == null
-              || fields.stream().allMatch(f -> Modifier.isFinal(f.field.getModifiers())),
+    if (!fields.isEmpty() && seen.copies.put(value, copy) == copy) {
+      return;
+    }
+    String shared = seen.shared.add(path, value, copy);
+    if (shared != null) {
+      throw invalid(
           path,
-          "a mutable object in two places would become two objects (expected: its id in one)");
+          "a mutable object in two places, also in %s, would become two objects (expected: its id in one, or a copy such as that of List.copyOf)"
+              .formatted(shared));
     }
     if (value instanceof Map<?, ?> map && copy instanceof Map<?, ?> other) {
+      require(
+          isInAccessOrder(map) == isInAccessOrder(other),
+          path,
+          "JSON does not store that a map is in access order (expected: insertion order; let apply remove a key and put it again)");
       require(map.keySet().equals(other.keySet()), path, "it would have other keys");
-      compareEqualElements(path, map.keySet(), other.keySet(), copies);
-      map.forEach((key, element) -> compare(path + "[]", element, other.get(key), copies));
+      compareEqualElements(path, map.keySet(), other.keySet(), seen);
+      String each = path + "[]";
+      map.forEach((key, element) -> compare(each, element, other.get(key), seen));
     } else if (value instanceof Collection<?> all && copy instanceof Collection<?> other) {
       require(all.size() == other.size(), path, "it would have another size");
       if (isUnordered(copy)) {
         require(other.containsAll(all), path, "it would have other elements");
-        compareEqualElements(path, all, other, copies);
+        compareEqualElements(path, all, other, seen);
       } else {
         Iterator<?> others = other.iterator();
-        all.forEach(element -> compare(path + "[]", element, others.next(), copies));
+        String each = path + "[]";
+        all.forEach(element -> compare(each, element, others.next(), seen));
       }
     } else if (value instanceof Optional<?> optional && copy instanceof Optional<?> other) {
-      compare(path, optional.orElse(null), other.orElse(null), copies);
+      compare(path, optional.orElse(null), other.orElse(null), seen);
+    } else if (value instanceof AtomicReference<?> one
+        && copy instanceof AtomicReference<?> other) {
+      compare(path, one.get(), other.get(), seen);
     } else if (type.isArray()) {
       require(Array.getLength(value) == Array.getLength(copy), path, "it would have another size");
       String element = path + "[]";
       for (int i = 0; i < Array.getLength(value); i++) {
-        compare(element, Array.get(value, i), Array.get(copy, i), copies);
+        compare(element, Array.get(value, i), Array.get(copy, i), seen);
       }
     } else if (StoredField.isOfJdk(type) || value instanceof Path) {
       // An AtomicLong, for example, has no equals.
@@ -184,18 +196,18 @@ final class StateCodec<T> implements Codec<T> {
       require(same, path, "it would have another value");
     }
     for (StoredField stored : fields) {
-      compare(path + "." + stored.field.getName(), stored.get(value), stored.get(copy), copies);
+      compare(path + "." + stored.field.getName(), stored.get(value), stored.get(copy), seen);
     }
   }
 
   // An element's equals may ignore fields, and does not show that the element is shared.
   private static void compareEqualElements(
-      String path, Collection<?> all, Collection<?> other, IdentityHashMap<Object, Object> copies) {
+      String path, Collection<?> all, Collection<?> other, Seen seen) {
     Map<Object, Object> byValue = new HashMap<>();
     other.forEach(copy -> byValue.put(copy, copy));
     for (Object element : all) {
       if (byValue.containsKey(element)) {
-        compare(path + "[]", element, byValue.get(element), copies);
+        compare(path + "[]", element, byValue.get(element), seen);
       }
     }
   }
@@ -213,6 +225,30 @@ final class StateCodec<T> implements Codec<T> {
     return copy instanceof Set<?> set
         && StoredField.isOfJdk(set.getClass())
         && !set.spliterator().hasCharacteristics(Spliterator.ORDERED);
+  }
+
+  /** Returns whether a read moves a key to the end. No method reports that, so this tries it. */
+  private static boolean isInAccessOrder(Map<?, ?> map) {
+    if (map.getClass() == LinkedHashMap.class && map.size() < 2) {
+      @SuppressWarnings("unchecked") // Only the order of the clone is used.
+      Map<Object, Object> clone = (Map<Object, Object>) ((LinkedHashMap<?, ?>) map).clone();
+      clone.putAll(Map.of(0, 0, 1, 1));
+      return isInAccessOrder(clone);
+    } else if (map.size() < 2
+        || !(map instanceof LinkedHashMap || StoredField.isOfJdk(map.getClass()))) {
+      return false;
+    }
+    // A subclass may count the calls of get.
+    Object first = map.keySet().iterator().next();
+    var unused = map.getOrDefault(first, null);
+    if (Objects.equals(first, map.keySet().iterator().next())) {
+      return false;
+    }
+    // The state must stay as it was, so the other keys move after the first again.
+    for (int i = 1; i < map.size(); i++) {
+      unused = map.getOrDefault(map.keySet().iterator().next(), null);
+    }
+    return true;
   }
 
   private static boolean isBounded(Object value) {

@@ -189,7 +189,7 @@ class StrictJsonTest {
         row(box(Object.class), "{'value':{'a':[null]}}"),
         row(box(JsonNode.class), "{'value':{'a':[1.5,null,'b']}}"),
         row(box(JsonNode.class), "{'value':1e999}", "{'value':'Infinity'}"),
-        row(box(Double.class), "{'value':1e999}", "{'value':'Infinity'}"),
+        row(box(Double.class), "{'value':'Infinity'}"),
         row(box(Object.class), nested(7, "0,".repeat(100_000) + "0")),
         row(box(Object.class), nested(20, "'\\'" + "{".repeat(100_000) + "'")),
         row(Add.class, "{'job':'\\uD800 \\uDC00 \\u0000 \\\\uD800 \\\\\\uD800'}"),

@@ -1,0 +1,274 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.json;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.google.protobuf.ByteString;
+import io.raftwire.raft.client.Codec;
+import java.io.IOException;
+import java.lang.reflect.Type;
+import java.math.BigInteger;
+import java.nio.charset.Charset;
+import java.sql.Timestamp;
+import java.time.DayOfWeek;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.ZonedDateTime;
+import java.util.Calendar;
+import java.util.Date;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.databind.type.TypeFactory;
+
+/** Numbers and encodings as clients send them. Each row has ' in place of ". */
+class ClientInputTest {
+
+  private static final TypeFactory TYPES = TypeFactory.createDefaultInstance();
+
+  record Box<T>(T field) {}
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+  sealed interface Command {}
+
+  record Dim(byte level, float gain) implements Command {}
+
+  record Deadline(@JsonValue Instant at) {
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    Deadline {}
+  }
+
+  record Ratio(@JsonValue double value) {}
+
+  static Stream<Arguments> aNumberThatWouldChangeIsRefused() {
+    return Stream.of(
+        row("1893456000000", Instant.class),
+        row("1893456000.5", Instant.class),
+        row("'1893456000000'", Instant.class),
+        row("[1893456000000]", List.class, Instant.class),
+        row("1893456000000", Optional.class, Instant.class),
+        row("1893456000000", OffsetDateTime.class),
+        row("1893456000000", ZonedDateTime.class),
+        row("1893456000000", LocalDateTime.class),
+        row("20300101", LocalDate.class),
+        row("1230", LocalTime.class),
+        row("5000", Duration.class),
+        row("5", Period.class),
+        row("1893456000", Date.class),
+        row("'1893456000'", Date.class),
+        row("1893456000", Timestamp.class),
+        row("1893456000", Calendar.class),
+        row("200", byte.class),
+        row("128", Byte.class),
+        row("' 200'", Byte.class),
+        row("[1,200]", byte[].class),
+        row("[200]", Byte[].class),
+        row("{'200':1}", Map.class, Byte.class, Long.class),
+        row("{'level':200,'gain':1,'@type':'Dim'}", Command.class),
+        row("{'level':1,'gain':1e40,'@type':'Dim'}", Command.class),
+        row("40000", Short.class),
+        row("3000000000", Integer.class),
+        row("1.5", Integer.class),
+        row("1.5", BigInteger.class),
+        row("1.5", AtomicInteger.class),
+        row("1.5", OptionalInt.class),
+        row("1.5", OptionalLong.class),
+        row("[1.5]", long[].class),
+        row("1e40", Float.class),
+        row("'1e40'", Float.class),
+        row("1e-50", Float.class),
+        row("[1e40]", float[].class),
+        row("{'1e40':1}", Map.class, Float.class, Long.class),
+        row("-1e999", Double.class),
+        row("1e-999", Double.class),
+        row("1e999", OptionalDouble.class),
+        row("1e999", Ratio.class),
+        row("7", Character.class),
+        row("2", Boolean.class),
+        row("[2]", boolean[].class),
+        row("1", DayOfWeek.class),
+        row("{'1':1}", Map.class, DayOfWeek.class, Long.class));
+  }
+
+  @ParameterizedTest
+  @MethodSource
+  void aNumberThatWouldChangeIsRefused(Codec<Object> codec, ByteString json) {
+    assertThatIOException().isThrownBy(() -> codec.decode(json)).withMessageContaining("field");
+  }
+
+  // A log has these if a long was widened, or if a member has proposed a BigDecimal as an Object.
+  static Stream<Arguments> aNumberThatALogMayHaveIsRefusedOnlyBeforeTheLog() {
+    return Stream.of(
+        row("9007199254740993", Double.class),
+        row("[9007199254740993]", double[].class),
+        row("{'9007199254740993':1}", Map.class, Double.class, Long.class),
+        row("16777217", Float.class),
+        row("1E+999", Object.class),
+        row("1E+999", Number.class),
+        row("{'a':[1E+999]}", Object.class),
+        row("{'a':[1E-999]}", JsonNode.class),
+        row("1893456000000", Deadline.class),
+        row("{'1893456000':1}", Map.class, Date.class, Long.class));
+  }
+
+  @ParameterizedTest
+  @MethodSource
+  void aNumberThatALogMayHaveIsRefusedOnlyBeforeTheLog(Codec<Object> codec, ByteString json)
+      throws IOException {
+    Object command = codec.decode(json);
+
+    assertThatIOException()
+        .isThrownBy(() -> codec.normalize(command, json))
+        .withMessageContaining("field");
+  }
+
+  static Stream<Arguments> anOrdinaryValueIsStored() {
+    return Stream.of(
+        stored("-128", "-128", Byte.class),
+        stored("[127,-1]", "'f/8='", byte[].class),
+        stored("'2000'", "'2000'", byte[].class),
+        stored("3.141592653589793", "3.1415927", Float.class),
+        stored("0.10000000000000001", "0.1", Double.class),
+        stored("0e-999", "0.0", Double.class),
+        stored("4.9e-324", "4.9E-324", Double.class),
+        stored("1152921504606846976", "1.152921504606847E18", Double.class),
+        stored("1152921504606847000", "1.152921504606847E18", Double.class),
+        stored("'NaN'", "'NaN'", Double.class),
+        stored("['-Infinity']", "['-Infinity']", float[].class),
+        stored("[9007199254740993,'1e999']", "[9007199254740993,'1e999']", Object.class),
+        stored("'7'", "'7'", Character.class),
+        stored("1", "true", Boolean.class),
+        stored("2030", "'2030'", Year.class),
+        stored("[2030,1,2]", "'2030-01-02'", LocalDate.class));
+  }
+
+  @ParameterizedTest
+  @MethodSource
+  void anOrdinaryValueIsStored(Codec<Object> codec, ByteString json, ByteString entry)
+      throws IOException {
+    ByteString spaced = json.concat(ByteString.copyFromUtf8("\n"));
+
+    assertThat(codec.normalize(codec.decode(spaced), spaced)).isEqualTo(entry);
+    assertThat(codec.encode(codec.decode(entry))).isEqualTo(entry);
+  }
+
+  static final class Seconds extends ValueSerializer<Instant> {
+    @Override
+    public void serialize(Instant time, JsonGenerator out, SerializationContext context) {
+      out.writeNumber(time.getEpochSecond());
+    }
+  }
+
+  record Formats(
+      @JsonFormat(shape = JsonFormat.Shape.NUMBER) List<Instant> a,
+      @JsonFormat(
+              shape = JsonFormat.Shape.NUMBER_INT,
+              without = {
+                JsonFormat.Feature.READ_DATE_TIMESTAMPS_AS_NANOSECONDS,
+                JsonFormat.Feature.WRITE_DATE_TIMESTAMPS_AS_NANOSECONDS
+              })
+          Instant b,
+      @JsonFormat(pattern = "yyyyMMdd") LocalDate c,
+      @JsonFormat(shape = JsonFormat.Shape.NUMBER_INT, pattern = "MINUTES") Duration d,
+      @JsonSerialize(using = Seconds.class) Instant e,
+      @JsonFormat(shape = JsonFormat.Shape.NUMBER) Deadline f,
+      Timestamp g,
+      java.sql.Date h,
+      Calendar i) {}
+
+  @Test
+  void theTimesThatTheReleaseHasStoredKeepTheirMeaning() throws IOException {
+    ByteString entry =
+        bytes(
+            """
+            {'a':[1893456000.000000000],'b':1893456000000,'c':'20300101','d':5,'e':1893456000,\
+            'f':1893456000.000000000,'g':'2030-01-01T00:00:00.000Z','h':'2030-01-01T00:00:00.000Z',\
+            'i':'2030-01-01T00:00:00.000Z'}\
+            """);
+    Codec<Formats> codec = Json.command(Formats.class);
+
+    Formats read = codec.decode(entry);
+
+    assertThat(List.of(read.a().get(0), read.b(), read.e(), read.f().at(), read.g().toInstant()))
+        .containsOnly(Instant.parse("2030-01-01T00:00:00Z"));
+    assertThat(read.d()).hasMinutes(5);
+    assertThat(codec.normalize(read, entry).toStringUtf8()).isEqualTo(entry.toStringUtf8());
+  }
+
+  record Add(String key) {}
+
+  @Test
+  void aByteOrderMarkIsNotStored() throws IOException {
+    Codec<Add> codec = Json.command(Add.class);
+    ByteString file = bytes("\uFEFF{'key': '\uFEFFa'}\r\n");
+
+    assertThat(codec.normalize(codec.decode(file), file).toString(UTF_8))
+        .isEqualTo("{\"key\":\"\uFEFFa\"}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-16", "x-UTF-16LE-BOM", "UTF-16LE", "UTF-16BE"})
+  void utf16IsNamed(String charset) {
+    ByteString file = ByteString.copyFrom("{\"key\":\"a\"}", Charset.forName(charset));
+
+    assertThatIOException()
+        .isThrownBy(() -> Json.command(Add.class).decode(file))
+        .withMessageContaining("UTF-16");
+  }
+
+  private static Arguments row(String json, Class<?> type, Class<?>... arguments) {
+    return Arguments.argumentSet(
+        type.getSimpleName() + " " + json, codec(type, arguments), boxed(json));
+  }
+
+  private static Arguments stored(String json, String entry, Class<?> type) {
+    return Arguments.argumentSet(
+        type.getSimpleName() + " " + json, codec(type), boxed(json), boxed(entry));
+  }
+
+  private static Codec<Object> codec(Class<?> type, Class<?>... arguments) {
+    JavaType field =
+        arguments.length == 0
+            ? TYPES.constructType(type)
+            : TYPES.constructParametricType(type, arguments);
+    Type box = TYPES.constructParametricType(Box.class, field);
+    return Json.command(box, Json.DEFAULT_MAX_REQUEST_BYTES);
+  }
+
+  private static ByteString boxed(String json) {
+    return bytes("{'field':" + json + "}");
+  }
+
+  private static ByteString bytes(String json) {
+    return ByteString.copyFromUtf8(json.replace('\'', '"'));
+  }
+}
