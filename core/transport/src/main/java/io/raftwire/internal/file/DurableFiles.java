@@ -49,6 +49,24 @@ public final class DurableFiles {
 
   private DurableFiles() {}
 
+  /**
+   * Refuses a new data directory that has white space around a name in its path. That usually comes
+   * from a configuration file, and the member would start empty beside its volume. A directory of
+   * such a name that already has files is accepted.
+   */
+  public static void checkDataDirectoryName(Path directory) throws IOException {
+    for (Path path = directory;
+        path != null && path.getFileName() != null;
+        path = path.getParent()) {
+      String name = name(path);
+      if (!name.equals(name.strip()) && (!Files.isDirectory(path) || list(path).isEmpty())) {
+        throw new IOException(
+            "directory: \"%s\" (expected: no white space at the start or the end of a name)"
+                .formatted(directory));
+      }
+    }
+  }
+
   /** Creates a directory and its parents where they are missing. It is durable on return. */
   public static void createDirectories(Path directory) throws IOException {
     Path parent = directory.toAbsolutePath().getParent();

@@ -22,6 +22,7 @@ import io.raftwire.examples.learner.feed.TextFormat;
 import io.raftwire.examples.learner.node.LearnerConfig;
 import io.raftwire.examples.learner.node.LearnerNode;
 import io.raftwire.http.tls.PeerTls;
+import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.raft.node.spi.DirectoryLock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -362,6 +363,11 @@ public final class Main implements Callable<Integer> {
     peerTls.check(problems);
     if (dataDir.toString().isEmpty()) {
       problems.add("--data-dir: \"\" (expected: a directory; . for this one)");
+    }
+    try {
+      DurableFiles.checkDataDirectoryName(dataDir);
+    } catch (IOException e) {
+      problems.add("--data-dir: " + e.getMessage());
     }
     if (!leave) {
       needsCertificate("--listen-peer-urls", listenPeerUrls, problems);

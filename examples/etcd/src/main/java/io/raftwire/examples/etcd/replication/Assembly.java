@@ -94,6 +94,7 @@ public final class Assembly {
    */
   public static DirectoryLock lock(Path dataDir) {
     try {
+      DurableFiles.checkDataDirectoryName(dataDir);
       DurableFiles.createDirectories(dataDir);
       if (StoreDirectory.isShared(dataDir)) { // As in etcd, it keeps its mode.
         log.warn(
