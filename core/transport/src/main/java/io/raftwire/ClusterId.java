@@ -27,7 +27,8 @@ public record ClusterId(long value) implements Comparable<ClusterId> {
    * Derives the id from a name and the founders, as etcd does from {@code --initial-cluster-token}
    * and {@code --initial-cluster}. A member that was given another name, or other ids or URLs,
    * belongs to another cluster. So pass the same values for good, also after the members have
-   * changed or moved. The order of the founders and of their URLs does not matter.
+   * changed or moved. The order of the founders and of their URLs does not matter. The spelling of
+   * an IPv6 address does, as in etcd, although it does not for the equality of URLs.
    *
    * @param name distinguishes deployments that have the same URLs, such as staging and production
    * @throws IllegalArgumentException if there is no founder

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An address at which a member listens for its peers: a TCP endpoint or a Unix domain socket, with
- * or without TLS. Immutable; two URLs are equal if their {@linkplain #toString texts} are.
+ * or without TLS. Immutable; two URLs are equal if their {@linkplain #toString texts} are, apart
+ * from the spelling of an IPv6 address.
  *
  * <p>The forms are those of etcd's {@code types.NewURLs}. {@code https} and {@code unixs} add TLS.
  *
@@ -45,6 +46,7 @@ public final class PeerUrl {
   private final int port;
   private final @Nullable String socketPath;
   private final String text;
+  private final String canonicalText;
 
   /**
    * Creates an {@code http} or {@code https} URL.
@@ -68,7 +70,17 @@ public final class PeerUrl {
             : host.substring(0, zone).toLowerCase(Locale.ROOT) + host.substring(zone);
     this.port = port;
     this.socketPath = null;
+    // The spelling of an address is preserved, because the ids of clusters are derived from it.
     this.text = (secure ? "https://" : "http://") + authority();
+    String address = this.host.split("%", 2)[0];
+    this.canonicalText =
+        address.indexOf(':') < 0
+            ? text
+            : text.replace(
+                "[" + address,
+                "["
+                    + NetUtil.bytesToIpAddress(
+                        NetUtil.createByteArrayFromIpAddressString(address)));
   }
 
   private PeerUrl(PeerUrl endpoint, String socketPath, String text) {
@@ -77,6 +89,7 @@ public final class PeerUrl {
     this.port = endpoint.port;
     this.socketPath = socketPath;
     this.text = text;
+    this.canonicalText = text;
   }
 
   private static boolean isValid(String host, int port) {
@@ -195,13 +208,23 @@ public final class PeerUrl {
     return text;
   }
 
+  /**
+   * Returns a text that equal URLs have in common. It has an IPv6 address as in RFC 5952.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public String canonicalText() {
+    return canonicalText;
+  }
+
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof PeerUrl that && text.equals(that.text);
+    return other instanceof PeerUrl that && canonicalText.equals(that.canonicalText);
   }
 
   @Override
   public int hashCode() {
-    return text.hashCode();
+    return canonicalText.hashCode();
   }
 }

@@ -3,10 +3,13 @@
 package io.raftwire;
 
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -35,7 +38,9 @@ public final class PeerUrls {
     if (urls.length == 0) {
       throw new IllegalArgumentException("peer URLs: none given (expected: at least one)");
     }
-    return new PeerUrls(urls.length == 1 ? List.of(urls) : Arrays.stream(urls).distinct().toList());
+    // Two spellings of an address both stay, because the ids of clusters are derived from them.
+    Set<String> texts = new HashSet<>();
+    return new PeerUrls(Arrays.stream(urls).filter(url -> texts.add(url.toString())).toList());
   }
 
   /**
@@ -57,7 +62,8 @@ public final class PeerUrls {
   }
 
   /**
-   * Parses a comma-separated list, as in the {@code X-PeerURLs} header and in etcd's flags.
+   * Parses a {@linkplain #split comma-separated list}, as in the {@code X-PeerURLs} header and in
+   * etcd's flags.
    *
    * @throws IllegalArgumentException if a text is not a peer URL, or none is given
    */
@@ -66,8 +72,8 @@ public final class PeerUrls {
       SHARED.clear();
     }
     return commaSeparated.length() > MAX_SHARED_LENGTH
-        ? of(commaSeparated.split(",", -1))
-        : SHARED.computeIfAbsent(commaSeparated, text -> of(text.split(",", -1)));
+        ? of(split(commaSeparated))
+        : SHARED.computeIfAbsent(commaSeparated, text -> of(split(text)));
   }
 
   /**
@@ -76,11 +82,11 @@ public final class PeerUrls {
    *
    * @return an immutable map
    * @throws IllegalArgumentException if a part is not a hexadecimal id, an equals sign and a peer
-   *     URL
+   *     URL, or if there is none
    */
   public static Map<MemberId, PeerUrls> parseMembers(String commaSeparated) {
     Map<MemberId, PeerUrls> members = new TreeMap<>();
-    for (String member : commaSeparated.split(",", -1)) {
+    for (String member : split(commaSeparated)) {
       String[] idAndUrl = member.split("=", 2);
       if (idAndUrl.length != 2) {
         throw new IllegalArgumentException("member: " + member + " (expected: id=url)");
@@ -88,7 +94,43 @@ public final class PeerUrls {
       members.merge(
           MemberId.parse(idAndUrl[0].trim()), of(idAndUrl[1]), (a, b) -> parse(a + "," + b));
     }
+    if (members.isEmpty()) {
+      throw new IllegalArgumentException("members: none given (expected: at least one id=url)");
+    }
     return Collections.unmodifiableMap(members);
+  }
+
+  /**
+   * Splits a list of URLs or members at its commas and line breaks. It ignores empty items, white
+   * space around an item, and a byte order mark.
+   *
+   * @return an immutable list, which may be empty
+   */
+  public static List<String> split(String list) {
+    return Arrays.stream(list.replace('\uFEFF', ' ').replace('\u00A0', ' ').split("[,\r\n]", -1))
+        .map(String::strip)
+        .filter(item -> !item.isEmpty())
+        .toList();
+  }
+
+  /**
+   * Refuses members that share a URL, since only one of them could run.
+   *
+   * @throws IllegalArgumentException which starts with the name, and has the URL
+   * @hidden
+   */
+  @InternalApi
+  public static void checkDisjoint(String name, Collection<PeerUrls> members) {
+    Set<PeerUrl> taken = new HashSet<>();
+    for (PeerUrls member : members) {
+      for (PeerUrl url : member.urls) {
+        if (taken.contains(url)) {
+          throw new IllegalArgumentException(
+              name + ": " + url + " twice (expected: each URL once)");
+        }
+      }
+      taken.addAll(member.urls);
+    }
   }
 
   /** Returns the URLs in order of preference; immutable and never empty. */

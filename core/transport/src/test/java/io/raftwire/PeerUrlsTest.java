@@ -162,9 +162,59 @@ class PeerUrlsTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> PeerUrls.parse("http://a:1,http://b,http://c:3"))
         .withMessageContaining("\"http://b\"");
-    assertThatIllegalArgumentException()
-        .isThrownBy(() -> PeerUrls.parse("http://a:1,"))
-        .withMessageContaining("\"\"");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "%s,%s,",
+        ",%s,,%s",
+        " %s ,\t%s , ",
+        "%s,\r\n  %s,\r\n",
+        "%s\n%s\n",
+        "\uFEFF%s,\u00A0%s"
+      })
+  void aListAsPeopleWriteItGivesTheCleanOne(String form) {
+    assertThat(PeerUrls.parse(form.formatted("http://a:1", "http://b:1")))
+        .hasToString("http://a:1,http://b:1");
+    assertThat(PeerUrls.parseMembers(form.formatted("1=http://a:1", "2 = http://b:1")))
+        .hasToString("{1=http://a:1, 2=http://b:1}");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "[fd00::1], [fd00:0:0:0:0:0:0:1]",
+    "[fd00::1], [fd00:0000::0001]",
+    "[::], [0:0:0:0:0:0:0:0]",
+    "[fe80::1%25eth0], [fe80:0:0:0:0:0:0:1%25eth0]",
+    "[::ffff:10.0.0.1], [::ffff:a00:1]"
+  })
+  void twoSpellingsOfAnAddressAreEqualAndKeepTheirTexts(String host, String other) {
+    PeerUrls one = PeerUrls.of("http://" + host + ":1");
+    PeerUrls two = PeerUrls.of("http://" + other + ":1");
+
+    assertThat(two).isEqualTo(one).hasSameHashCodeAs(one).hasToString("http://" + other + ":1");
+    assertThat(two)
+        .isNotIn(
+            PeerUrls.of("https://" + host + ":1"),
+            PeerUrls.of("http://" + host + ":2"),
+            PeerUrls.of("http://[fe80::1%25eth1]:1"),
+            PeerUrls.of("http://[fd00::1:0]:1"));
+    // These name two files.
+    assertThat(PeerUrls.of("unix://[::1]:1")).isNotEqualTo(PeerUrls.of("unix://[0::1]:1"));
+  }
+
+  // Directories and running members have these ids.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "http://[fd00::1]:1 | 1eacb7b77c92f8a7",
+        "http://[fd00:0:0:0:0:0:0:1]:1 | e3e8629c33aa3789",
+        "http://[fd00::1]:1,http://[fd00:0:0:0:0:0:0:1]:1 | 19395379fee6722e"
+      })
+  void aClusterKeepsTheIdOfItsSpelling(String urls, String id) {
+    assertThat(ClusterId.of("shop", Map.of(MemberId.of(1), PeerUrls.parse(urls)))).hasToString(id);
   }
 
   @Test
@@ -173,6 +223,8 @@ class PeerUrlsTest {
         .isThrownBy(() -> PeerUrls.of(List.of()))
         .withMessage("peer URLs: none given (expected: at least one)");
     assertThatIllegalArgumentException().isThrownBy(() -> PeerUrls.parse(""));
+    assertThatIllegalArgumentException().isThrownBy(() -> PeerUrls.parse(" , "));
+    assertThatIllegalArgumentException().isThrownBy(() -> PeerUrls.parseMembers(","));
   }
 
   @Test

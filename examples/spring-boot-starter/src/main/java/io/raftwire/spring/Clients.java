@@ -42,7 +42,7 @@ final class Clients implements DisposableBean {
   Clients(ConfigurableListableBeanFactory beans, RaftwireProperties all) {
     this.beans = beans;
     properties = all.client();
-    urls = required("client.urls", properties.urls(), PeerUrls::of, "http://127.0.0.1:6081");
+    urls = required("client.urls", properties.urls(), Settings::urls, "http://127.0.0.1:6081");
     credential = Credential.load("client.", properties, beans, Bundles::client);
     // While the client ports move to a secret, a client has both forms of their URLs.
     if (credential != null

@@ -128,7 +128,7 @@ record Credential(String property, PeerTls tls) {
     if (!new File(path).exists()) {
       throw invalidSecret(
           name,
-          "no such file (expected: a path without a prefix such as file:, absolute or relative to "
+          "no such file (expected: a path without trailing white space or a prefix such as file:, absolute or relative to "
               + Path.of("").toAbsolutePath()
               + "). The value is not shown, because it may be a secret.");
     }

@@ -11,6 +11,7 @@ import io.raftwire.http.client.RaftHttpClientPort;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.raft.host.RaftHostBuilder;
 import io.raftwire.raft.node.AbstractRaftBuilder;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,7 +37,7 @@ final class Settings {
   Settings(RaftwireProperties properties, BeanFactory beans) {
     this.properties = properties;
     urls = required("url", properties.url(), PeerUrls::parse, "http://127.0.0.1:7081");
-    members = required("initial-members", properties.initialMembers(), PeerUrls::of, urls);
+    members = required("initial-members", properties.initialMembers(), Settings::urls, urls);
     listenUrls = optional("listen-url", properties.listenUrl(), PeerUrls::parse);
     peers =
         Credential.load(
@@ -54,7 +55,7 @@ final class Settings {
     }
     RaftwireProperties.ClientPort port = properties.clientPort();
     if (StringUtils.hasLength(port.listenUrl()) || Credential.isSet(port)) {
-      required("client-port.url", port.url(), PeerUrl::parse, "https://127.0.0.1:6081");
+      required("client-port.url", port.url(), Settings::url, "https://127.0.0.1:6081");
     }
     clients = Credential.load("client-port.", port, beans, Bundles::member);
     if (properties.groups() < 0) {
@@ -105,11 +106,11 @@ final class Settings {
       ClientPort.@Nullable Authorizer authorizer,
       List<RaftwireCustomizer> customizers) {
     RaftwireProperties.ClientPort given = properties.clientPort();
-    PeerUrl url = optional("client-port.url", given.url(), PeerUrl::parse);
+    PeerUrl url = optional("client-port.url", given.url(), Settings::url);
     if (url == null) {
       return Optional.empty();
     }
-    PeerUrl listenUrl = optional("client-port.listen-url", given.listenUrl(), PeerUrl::parse);
+    PeerUrl listenUrl = optional("client-port.listen-url", given.listenUrl(), Settings::url);
     PeerUrl listening = listenUrl != null ? listenUrl : url;
     String name = listenUrl != null ? "client-port.listen-url" : "client-port.url";
     RaftHttpClientPort.Builder builder =
@@ -146,8 +147,22 @@ final class Settings {
             .formatted(name, name));
   }
 
+  /** Parses a list property, in which Spring leaves empty items. */
+  static PeerUrls urls(List<String> items) {
+    return PeerUrls.parse(String.join(",", items));
+  }
+
+  private static PeerUrl url(String text) {
+    return PeerUrl.parse(text.strip());
+  }
+
   private static Path directory(String name) {
     Path path = Path.of(name);
+    // Stripping the name would start a member empty that already has its data there.
+    if (!name.equals(name.strip()) && ObjectUtils.isEmpty(new File(name).list())) {
+      throw new IllegalArgumentException(
+          "white space at its start or end (expected: the path of the volume, without it)");
+    }
     if (Files.isRegularFile(path)) {
       throw new IllegalArgumentException("a file (expected: a directory)");
     }

@@ -20,12 +20,14 @@ import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.StateMachine;
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
@@ -34,6 +36,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,6 +52,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.MapPropertySource;
 import reactor.core.publisher.Mono;
 
 @Tag("long")
@@ -111,6 +116,43 @@ class RaftwireAutoConfigurationTest {
             context ->
                 assertThat(analyze(context.getStartupFailure()))
                     .contains("raftwire." + property + " is invalid", problem));
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS) // It has no such names.
+  void aDirectoryThatEndsWithASpaceIsRefusedUnlessItHasTheData() throws IOException {
+    Path spaced = directory.resolve("volume ");
+    ApplicationContextRunner member = application().withBean(Sum.class);
+    ApplicationContextRunner typo = withUntrimmed(member, "directory", spaced.toString());
+    typo.run(
+        context ->
+            assertThat(analyze(context.getStartupFailure()))
+                .contains("raftwire.directory is invalid", "white space"));
+    assertThat(spaced).doesNotExist();
+
+    Path clean = directory.resolve("volume");
+    withUntrimmed(member, "directory", clean.toString())
+        .run(context -> assertThat(context).hasNotFailed());
+    Files.move(clean, spaced);
+    typo.run(context -> assertThat(context).hasNotFailed());
+    assertThat(clean).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"url", "initial-members", "client.urls"})
+  void aListOfUrlsMayHaveEmptyItems(String property) {
+    withUntrimmed(application(), property, ", http://127.0.0.1:0 ,")
+        .withConfiguration(AutoConfigurations.of(RaftwireClientAutoConfiguration.class))
+        .withBean(Sum.class)
+        .run(context -> assertThat(context).hasNotFailed());
+  }
+
+  // Unlike a file of properties, withPropertyValues trims each value.
+  private static ApplicationContextRunner withUntrimmed(
+      ApplicationContextRunner runner, String property, String value) {
+    var source = new MapPropertySource("file", Map.of("raftwire." + property, value));
+    return runner.withInitializer(
+        context -> context.getEnvironment().getPropertySources().addFirst(source));
   }
 
   @ParameterizedTest

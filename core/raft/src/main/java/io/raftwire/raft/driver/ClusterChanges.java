@@ -75,6 +75,7 @@ public final class ClusterChanges {
    * second quorum. Here, each incomplete configuration needs the vote of the founding member.
    */
   static List<Entry> founding(MemberId self, Map<MemberId, PeerUrls> founders) {
+    PeerUrls.checkDisjoint("founders", founders.values());
     ConfChange own = addVoter(self, requireNonNull(founders.get(self)));
     if (founders.size() == 1) {
       return List.of(entry(own));

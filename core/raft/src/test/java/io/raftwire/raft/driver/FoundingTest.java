@@ -73,6 +73,16 @@ class FoundingTest {
         .hasMessage("founders: [2] (expected: ids other than 0, including 1)");
   }
 
+  @Test
+  void twoFoundersMustNotHaveOneUrl() {
+    RaftDriver raft = cluster.get(1).start().raft;
+    var founders = Map.of(MemberId.of(1), url(1), MemberId.of(2), url(2), MemberId.of(3), url(2));
+
+    assertThatThrownBy(() -> raft.found(founders).subscribe())
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessage("founders: %s twice (expected: each URL once)", url(2));
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4})
   void membersThatHaveOnlyTheFirstEntriesFormNoQuorumOfTheirOwn(int entries) {

@@ -35,6 +35,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -306,13 +307,16 @@ public final class AdminTool {
       @Option(
               names = "--host",
               required = true,
-              split = ",",
-              paramLabel = "HOST",
+              paramLabel = "HOST[,HOST...]",
               description = "The names or IP addresses in etcd's peer URLs.")
           List<String> hosts,
       @Parameters(paramLabel = "DIRECTORY") Path directory)
       throws IOException {
-    SecretFile.export(secretFile, hosts, directory);
+    List<String> names = items(hosts);
+    if (names.isEmpty()) {
+      throw new IllegalArgumentException("--host: none given (expected: at least one)");
+    }
+    SecretFile.export(secretFile, names, directory);
     List<String> flags =
         List.of(
             "--peer-cert-file=" + directory.resolve("peer.pem"),
@@ -461,17 +465,17 @@ public final class AdminTool {
           boolean copy,
       @Option(
               names = "--lost",
-              split = ",",
-              paramLabel = "ID",
+              paramLabel = "ID[,ID...]",
               description =
                   "A member that is lost although its URL accepts connections, for example at a proxy.")
-          @Nullable Set<MemberId> lost,
+          @Nullable List<String> lost,
       @Mixin TlsOptions security)
       throws IOException {
+    Set<MemberId> ids = items(lost).stream().map(MemberId::parse).collect(Collectors.toSet());
     Inspection found = RaftFiles.inspect(directory);
     if (found.membership().isPresent() && !copy) {
       new MajorityCheck(security.transport(false), !security.isMutual(), terminal)
-          .requireLost(found.membership().orElseThrow(), lost == null ? Set.of() : lost);
+          .requireLost(found.membership().orElseThrow(), ids);
     }
     List<Long> empty =
         found.groups().stream()
@@ -507,5 +511,10 @@ public final class AdminTool {
                   .formatted(next),
           Terminal.object().put("cluster", next.toString()));
     }
+  }
+
+  // Picocli's own splitting would keep empty items and white space.
+  private static List<String> items(@Nullable List<String> lists) {
+    return lists == null ? List.of() : PeerUrls.split(String.join(",", lists));
   }
 }

@@ -174,7 +174,7 @@ class AdminNodeTest {
       assertThat(lab.fails(1, "force-new-cluster", directory, ended, "-y", Lab.TLS, "--lost=2"))
           .contains("member 3 may be running", "--cert", "--lost 3");
 
-      Lab.Result forced = lab.run("", "force-new-cluster", directory, ended, "-y", "--lost=2,3");
+      Lab.Result forced = lab.run("", "force-new-cluster", directory, ended, "-y", "--lost=,2, 3,");
       assertThat(forced.code()).as("%s", forced).isZero();
       assertThat(forced.err()).contains("counted as lost", lab.url(1));
     }

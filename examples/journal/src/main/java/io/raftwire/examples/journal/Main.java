@@ -24,9 +24,10 @@ import io.raftwire.raft.driver.ClusterMembers;
 import io.raftwire.raft.driver.RaftDriver;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 import reactor.core.publisher.Mono;
 import reactor.netty.DisposableServer;
 import reactor.netty.http.server.HttpServer;
@@ -39,6 +40,9 @@ public final class Main {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+  // A comma at the start or after another one, with a URL after it.
+  private static final Pattern GAP = Pattern.compile("(^|,)\\W*,.*\\w", Pattern.DOTALL);
+
   private Main() {}
 
   /** Takes {@code ID PEER_URL PORT FOUNDER_URLS}. Founder n has the nth of those URLs. */
@@ -46,14 +50,11 @@ public final class Main {
     if (args.length != 4) {
       throw new IllegalArgumentException("expected: the arguments ID PEER_URL PORT FOUNDER_URLS");
     }
-    Map<MemberId, PeerUrls> founders = new HashMap<>();
-    for (String url : args[3].split(",", -1)) {
-      founders.put(MemberId.of(founders.size() + 1), PeerUrls.of(url));
-    }
+    Map<MemberId, PeerUrls> founders = byPosition(args[3]);
     MemberId id = MemberId.parse(args[0]);
     PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     Journal journal =
-        new Journal(id, PeerUrls.of(args[1]), founders, Path.of("journal-" + id), meters);
+        new Journal(id, PeerUrls.parse(args[1]), founders, Path.of("journal-" + id), meters);
 
     Mono<Long> length = journal.raft.query(() -> journal.lines.length).timeout(TIMEOUT);
     Path file = journal.lines.path;
@@ -78,6 +79,18 @@ public final class Main {
     Runtime.getRuntime().addShutdownHook(new Thread(stopped::block));
     // Any other failure is thrown here, so the process exits with status 1.
     journal.run().onErrorComplete(MemberRemovedException.class).block();
+  }
+
+  static Map<MemberId, PeerUrls> byPosition(String urls) {
+    if (GAP.matcher(urls).find()) {
+      throw new IllegalArgumentException(
+          "FOUNDER_URLS: " + urls + " (expected: no empty item, because founder n has the nth)");
+    }
+    Map<MemberId, PeerUrls> founders = new TreeMap<>();
+    for (String url : PeerUrls.split(urls)) {
+      founders.put(MemberId.of(founders.size() + 1), PeerUrls.of(url));
+    }
+    return founders;
   }
 
   /** Adds or removes a voter, and returns the members once they show the change. */

@@ -7,6 +7,7 @@ import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.raftwire.PeerUrls;
 import io.raftwire.examples.etcd.cli.PeerTlsOptions;
 import io.raftwire.examples.learner.cluster.EtcdApi;
 import io.raftwire.http.tls.internal.Pem;
@@ -34,24 +35,29 @@ final class EndpointOptions {
           ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
           ApplicationProtocolNames.HTTP_2);
 
-  /** Parses an endpoint as etcdctl does: the scheme is optional. */
-  static final class EndpointConverter implements CommandLine.ITypeConverter<URI> {
+  /** The value of one option. Picocli's own splitting would keep empty items and white space. */
+  record Endpoints(List<URI> urls) {}
+
+  /** Parses endpoints as etcdctl does: the scheme is optional. */
+  static final class EndpointConverter implements CommandLine.ITypeConverter<Endpoints> {
     @Override
-    public URI convert(String text) {
-      return URI.create(text.contains("://") ? text : "http://" + text);
+    public Endpoints convert(String list) {
+      return new Endpoints(
+          PeerUrls.split(list).stream()
+              .map(text -> URI.create(text.contains("://") ? text : "http://" + text))
+              .toList());
     }
   }
 
   @Option(
       names = "--endpoints",
-      paramLabel = "URL",
-      split = ",",
+      paramLabel = "URL[,URL...]",
       required = true,
       converter = EndpointConverter.class,
       description =
           "Client URLs of the cluster, used to add or remove the learner; http:// may be"
               + " omitted.")
-  private List<URI> endpoints = List.of();
+  private List<Endpoints> lists = List.of();
 
   @Option(
       names = "--cert-file",
@@ -77,9 +83,16 @@ final class EndpointOptions {
               + " rest of the line being its value.")
   private @Nullable String user;
 
+  private List<URI> endpoints() {
+    return lists.stream().flatMap(list -> list.urls().stream()).toList();
+  }
+
   /** Adds a message to {@code problems} for each invalid option. */
   void check(List<String> problems) {
-    for (URI url : endpoints) {
+    if (endpoints().isEmpty()) {
+      problems.add("--endpoints: none given (expected: at least one)");
+    }
+    for (URI url : endpoints()) {
       if (!List.of("http", "https").contains(String.valueOf(url.getScheme()))
           || url.getHost() == null
           || url.getPort() == 0
@@ -108,7 +121,7 @@ final class EndpointOptions {
       int colon = user.indexOf(':');
       login = new EtcdApi.Login(user.substring(0, colon), user.substring(colon + 1));
     }
-    return new EtcdApi(endpoints, https() ? sslContext() : null, login);
+    return new EtcdApi(endpoints(), https() ? sslContext() : null, login);
   }
 
   private SslContext sslContext() {
@@ -142,6 +155,6 @@ final class EndpointOptions {
   }
 
   private boolean https() {
-    return endpoints.stream().anyMatch(url -> "https".equals(url.getScheme()));
+    return endpoints().stream().anyMatch(url -> "https".equals(url.getScheme()));
   }
 }

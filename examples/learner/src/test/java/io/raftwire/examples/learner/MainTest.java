@@ -92,7 +92,10 @@ class MainTest {
         Arguments.of(
             List.of("--cert-file", "a.pem", "--key-file", "b.pem"),
             "--cert-file: a.pem (expected: https --endpoints as well)"),
+        Arguments.of(List.of("--endpoints", ", h:1,, h:99999,"), "\"http://h:99999\" (expected"),
+        Arguments.of(List.of("--endpoints", ","), "--endpoints: none"),
         Arguments.of(List.of("--data-dir", ""), "--data-dir: \"\" (expected"),
+        Arguments.of(List.of("--data-dir", " volume"), "no white space"),
         Arguments.of(List.of("--user", ":x"), "nothing before its \":\""),
         Arguments.of(List.of("--user", "root"), "NAME:PASSWORD"));
   }

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Exceptions;
@@ -44,6 +45,9 @@ public final class Main {
 
   // A snapshot travels in one message. This is Go's limit.
   private static final int MAX_MESSAGE_BYTES = 512 << 20;
+
+  // A comma at the start or after another one, with a URL after it.
+  private static final Pattern GAP = Pattern.compile("(^|,)\\W*,.*\\w", Pattern.DOTALL);
 
   private Main() {}
 
@@ -113,6 +117,18 @@ public final class Main {
     return transport;
   }
 
+  static Map<MemberId, PeerUrl> byPosition(String urls) {
+    require(
+        !GAP.matcher(urls).find(),
+        "PEER_URLS: %s (expected: no empty item, because member n has the nth)",
+        urls);
+    Map<MemberId, PeerUrl> peers = new LinkedHashMap<>();
+    for (String url : PeerUrls.split(urls)) {
+      peers.put(MemberId.of(peers.size() + 1), PeerUrl.parse(url));
+    }
+    return peers;
+  }
+
   private record Arguments(
       MemberId id,
       PeerUrl url,
@@ -132,13 +148,13 @@ public final class Main {
     static Arguments parse(String[] args) {
       String line = String.join(" ", args);
       require(
-          line.matches("\\d{1,9} \\S+ \\d{1,5}( join)?( --allow-unauthenticated)?"),
+          args.length >= 3
+              && args[0].matches("\\d{1,9}")
+              && String.join(" ", List.of(args).subList(2, args.length))
+                  .matches("\\d{1,5}( join)?( --allow-unauthenticated)?"),
           "arguments: %s (expected: ID PEER_URLS PORT [join] [--allow-unauthenticated])",
           line);
-      Map<MemberId, PeerUrl> peers = new LinkedHashMap<>();
-      for (String url : args[1].split(",", -1)) {
-        peers.put(MemberId.of(peers.size() + 1), PeerUrl.parse(url));
-      }
+      Map<MemberId, PeerUrl> peers = byPosition(args[1]);
       List<MemberId> cluster = List.copyOf(peers.keySet());
       MemberId id = MemberId.of(Integer.parseInt(args[0]));
       require(cluster.contains(id), "ID: %s (expected: 1 to %s)", args[0], cluster.size());

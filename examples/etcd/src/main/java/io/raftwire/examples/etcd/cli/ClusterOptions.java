@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -170,7 +169,7 @@ final class ClusterOptions {
     Map<String, List<String>> urls = new LinkedHashMap<>();
     for (String member : split(text)) {
       String[] parts = member.split("=", 2);
-      if (parts.length < 2 || parts[0].isBlank()) {
+      if (parts.length < 2 || parts[0].isBlank() || parts[1].isBlank()) {
         throw new StartupException(
             "--initial-cluster: \"" + member + "\" (expected: name=http://host:port)");
       }
@@ -184,12 +183,12 @@ final class ClusterOptions {
 
   /** Splits a comma-separated list, and drops surrounding whitespace and empty elements. */
   static List<String> split(String list) {
-    return Stream.of(list.split(",", -1)).map(String::strip).filter(s -> !s.isEmpty()).toList();
+    return PeerUrls.split(list);
   }
 
   private static PeerUrls urls(String flag, String text) {
     try {
-      return PeerUrls.of(Stream.of(text.split(",", -1)).map(String::strip).distinct().toList());
+      return PeerUrls.parse(text);
     } catch (IllegalArgumentException e) {
       throw new StartupException(flag + ": " + e.getMessage(), e);
     }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.membership;
 
+import static java.util.stream.Collectors.joining;
+
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
@@ -32,18 +34,18 @@ public record InitialMembers(List<InitialMembers.Seed> seeds) {
       return id != null ? id.equals(member) : !Collections.disjoint(urls.urls(), at.urls());
     }
 
+    // The founders compare this text, so it must not depend on the spelling of an address.
     @Override
     public String toString() {
-      return id == null ? urls.toString() : id + "=" + urls;
+      String text = urls.urls().stream().map(PeerUrl::canonicalText).collect(joining(","));
+      return id == null ? text : id + "=" + text;
     }
   }
 
   /** Checks the members, and sorts them, so that their order in the configuration has no effect. */
   public InitialMembers {
     seeds = seeds.stream().sorted(Comparator.comparing(Seed::toString)).toList();
-    List<PeerUrl> urls = seeds.stream().flatMap(seed -> seed.urls().urls().stream()).toList();
-    Arguments.check(
-        Set.copyOf(urls).size() == urls.size(), "initial members", seeds, "each URL once");
+    PeerUrls.checkDisjoint("initial members", seeds.stream().map(Seed::urls).toList());
     List<MemberId> ids = seeds.stream().map(Seed::id).filter(Objects::nonNull).toList();
     Arguments.check(
         ids.isEmpty() || ids.size() == seeds.size(),
@@ -61,11 +63,12 @@ public record InitialMembers(List<InitialMembers.Seed> seeds) {
   /** Parses {@code url,url} or {@code id=url,id=url}. */
   public static InitialMembers parse(String text) {
     List<Seed> seeds = new ArrayList<>();
-    for (String member : text.split(",", -1)) {
-      String[] parts = member.trim().split("=", 2);
-      MemberId id = parts.length == 2 ? MemberId.parse(parts[0]) : null;
+    for (String member : PeerUrls.split(text)) {
+      String[] parts = member.split("=", 2);
+      MemberId id = parts.length == 2 ? MemberId.parse(parts[0].strip()) : null;
       seeds.add(new Seed(id, PeerUrls.of(parts[parts.length - 1])));
     }
+    Arguments.check(!seeds.isEmpty(), "initial members", "none given", "at least one URL");
     return new InitialMembers(seeds);
   }
 
