@@ -431,7 +431,8 @@ public final class RaftDriver implements Raft {
    * other cluster's leader terminates.
    *
    * @return completes when this member has saved the members, possibly before an election
-   * @throws IllegalArgumentException if this member is not among the founders, or if an id is 0
+   * @throws IllegalArgumentException if this member is not among the founders, if an id is 0, or if
+   *     two founders share a URL
    */
   @CheckReturnValue
   public Mono<Void> found(Map<MemberId, PeerUrls> founders) {

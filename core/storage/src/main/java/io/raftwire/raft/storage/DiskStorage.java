@@ -194,6 +194,7 @@ public final class DiskStorage implements FileBackedStorage, ManagedStorage {
   }
 
   private LockFile lockAndMigrate() throws IOException {
+    DurableFiles.checkDataDirectoryName(path);
     DurableFiles.createDirectories(path);
     LockFile held = LockFile.acquire(path);
     try {

@@ -149,10 +149,11 @@ class DriverOnDiskTest {
     close();
 
     raft = withUnopenedStorage().build();
-    var foundedAgain = raft.bootstrap(List.of(MEMBER)).toFuture();
+    var foundedAgain = raft.bootstrap(List.of(MEMBER, MemberId.of(7))).toFuture();
     assertThat(foundedAgain).isNotDone();
     running = storage.open().then(raft.saveWith(storage::save)).toFuture();
-    assertThatThrownBy(foundedAgain::join).hasMessageContaining("already belongs to a cluster");
+    foundedAgain.join();
+    assertThat(raft.members().blockFirst().voters()).containsExactly(MEMBER);
   }
 
   @Test

@@ -60,6 +60,7 @@ public final class Main {
     Path file = journal.lines.path;
     HttpServerRoutes routes = HttpServerRoutes.newRoutes();
     routes.post("/init", (in, out) -> send(out, journal.raft.found(founders)));
+    routes.post("/force-voting", (in, out) -> send(out, journal.raft.forceVoting()));
     routes.post("/lines", (in, out) -> send(out, body(in).flatMap(journal.commands::propose)));
     routes.get("/lines", (in, out) -> length.flatMapMany(n -> out.sendFile(file, HEADER_BYTES, n)));
     routes.put("/members/{id}", (in, out) -> send(out, change(journal.raft, in)));

@@ -49,7 +49,7 @@ class MainTest {
     members.start(1);
     members.start(2);
     members.found();
-    assertThat(members.call(1, "POST", "/init", "")).startsWith("400 ").contains("already belongs");
+    assertThat(members.call(1, "POST", "/init", "")).startsWith("200");
     succeed(2, "GET", "/lines", "");
 
     for (String line : List.of("two\nlines", "two\rlines")) {

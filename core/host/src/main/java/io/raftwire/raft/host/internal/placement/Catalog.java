@@ -471,7 +471,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
       admit(id, host);
     } else {
       hosts.put(id, host);
-      if (!before.urls().equals(host.urls())
+      if (!urlsOf(before).equals(urlsOf(host))
           || before.applicationVersion() != host.applicationVersion()) {
         groupsOn(id).forEach(group -> put(group.toBuilder().setVersion(position)));
       }
@@ -484,7 +484,9 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
         lost.stream()
             .filter(
                 former ->
-                    former.equals(id) || !Collections.disjoint(urlsOf(former), host.urls().urls()))
+                    former.equals(id)
+                        || !Collections.disjoint(
+                            urlsOf(Objects.requireNonNull(hosts.get(former))), urlsOf(host)))
             .toList();
     hosts.put(id, host);
     lost.remove(id);
@@ -507,8 +509,9 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
     }
   }
 
-  private List<PeerUrl> urlsOf(MemberId host) {
-    return Objects.requireNonNull(hosts.get(host)).urls().urls();
+  // Every release must apply an entry alike, so two spellings of an IPv6 address differ here.
+  private static List<String> urlsOf(Member host) {
+    return host.urls().urls().stream().map(PeerUrl::toString).toList();
   }
 
   private void forgetLostHosts() {
