@@ -85,7 +85,7 @@ final class Leader implements Role {
 
   /** Appends the no-op entry that establishes the commit index (Raft paper, section 5.4.2). */
   void appendFirstEntry() {
-    proposals.append(List.of(Entry.getDefaultInstance()));
+    proposals.append(List.of(core.firstEntry()));
     awaitCommitOnAll();
   }
 

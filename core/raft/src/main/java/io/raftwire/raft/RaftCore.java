@@ -49,6 +49,7 @@ final class RaftCore {
   private boolean mayLead;
   private BacklogPacer pacer = BacklogPacer.UNLIMITED;
   private @Nullable UnaryOperator<ByteString> stamp;
+  private Entry firstLeadersEntry = Entry.getDefaultInstance();
 
   RaftCore(RaftConfig config) {
     this.config = config;
@@ -159,6 +160,15 @@ final class RaftCore {
 
   Entry stamped(Entry entry) {
     return stamp == null ? entry : entry.toBuilder().setData(stamp.apply(entry.getData())).build();
+  }
+
+  void setFirstLeadersEntry(Entry value) {
+    firstLeadersEntry = value;
+  }
+
+  /** Returns the entry with which a leader starts its term. No leader has term 1. */
+  Entry firstEntry() {
+    return Unsigned.less(1, log.last().term()) ? Entry.getDefaultInstance() : firstLeadersEntry;
   }
 
   void setMayLead(boolean value) {

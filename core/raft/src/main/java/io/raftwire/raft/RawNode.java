@@ -136,6 +136,17 @@ public final class RawNode {
   }
 
   /**
+   * Sets the entry that this member appends instead of an empty one, if it becomes the leader with
+   * only the entries of {@link #bootstrap}. It must not change the members.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public void setFirstLeadersEntry(Entry entry) {
+    core.setFirstLeadersEntry(entry);
+  }
+
+  /**
    * Lowers {@link RaftConfig#maxApplyingBytes()} for each following {@link Ready}, so that groups
    * can share a budget. It still has at least one committed entry, unless the limit is 0.
    *

@@ -90,6 +90,7 @@ final class DriverLoop {
     state = config.storage().hardState();
     proposals = new ProposalQueue(node, config.maxAppendBytes(), this::mayChangeMembers);
     foundingId = new FoundingId(state.getCommit());
+    node.setFirstLeadersEntry(FoundingId.newEntry());
     recovery = new Recovery(node, config, state);
     unsureVotes = new UnsureVotes(node, id());
     followers = new Followers(node, config, logSize);
@@ -249,13 +250,11 @@ final class DriverLoop {
   private boolean admitProposals() {
     // A member that has yet to learn the members would check a change against the wrong ones. An
     // entry after a pending change could be committed by voters that the Witnesses do not meet.
-    if (!members.contains(leadership.leader()) || isFull() || node.isConfChangePending()) {
-      return false;
-    }
-    if (leadership.isLeader() && foundingId.isOpen()) {
-      return !node.proposeConfChange(FoundingId.proposal()).isDropped();
-    }
-    return proposals.admit(members) || admitCommands();
+    return members.contains(leadership.leader())
+        && !isFull()
+        && !node.isConfChangePending()
+        && !foundingId.isOpen()
+        && (proposals.admit(members) || admitCommands());
   }
 
   // While a change is pending, unsure votes do not count, so no election may need them.

@@ -46,19 +46,17 @@ final class FoundingId {
     return id == OPEN;
   }
 
-  /** Returns a proposal of an id. It changes no member, so every implementation ignores it. */
-  static ConfChange proposal() {
+  /** Returns an entry with a new id. It changes no member, so every implementation ignores it. */
+  static Entry newEntry() {
     long random = ThreadLocalRandom.current().nextLong() | Long.MIN_VALUE;
-    return ConfChange.newBuilder()
-        .setType(ConfChangeType.ConfChangeUpdateNode)
-        .setId(random)
-        .build();
+    return ClusterChanges.entry(
+        ConfChange.newBuilder().setType(ConfChangeType.ConfChangeUpdateNode).setId(random).build());
   }
 
   /** Notes the next committed entry. */
   void committed(Entry entry) {
     replayed = entry.getIndex();
-    if (isOpen() && entry.getTerm() > Recovery.FOUNDING_TERM && !entry.getData().isEmpty()) {
+    if (isOpen() && entry.getTerm() > Recovery.FOUNDING_TERM) {
       id = entry.getType() == EntryType.EntryConfChange ? idIn(entry) : NONE;
     }
   }

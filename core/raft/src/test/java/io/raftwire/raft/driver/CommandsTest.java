@@ -413,6 +413,6 @@ class CommandsTest {
     member.start();
     cluster.pass(2_000);
     assertThatThrownBy(() -> member.running.getNow(null))
-        .hasMessageContaining("the entry at index 4 was not proposed by Commands");
+        .hasMessageContaining("the entry at index 3 was not proposed by Commands");
   }
 }

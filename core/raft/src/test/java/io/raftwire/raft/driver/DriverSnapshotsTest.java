@@ -103,7 +103,7 @@ class DriverSnapshotsTest {
     cluster.pass(1_000);
     assertThat(returned.count).isEqualTo(10_003);
     assertThat(returned.restores).isZero();
-    assertThat(leader.storage.firstIndex()).isEqualTo(5_009);
+    assertThat(leader.storage.firstIndex()).isEqualTo(5_008);
   }
 
   @Test
@@ -113,7 +113,7 @@ class DriverSnapshotsTest {
     leader.write(98);
     Checkpoint at = leader.applied.get(leader.applied.size() - 1).checkpoint();
     assertThat(at.compactable(1 << 20).block()).isZero();
-    assertThat(at.compactable(1 << 10).block()).isEqualTo(76);
+    assertThat(at.compactable(1 << 10).block()).isEqualTo(75);
   }
 
   /** Restarts member 3, which then takes 40 s for each snapshot, and also needs the leader's. */
@@ -136,7 +136,7 @@ class DriverSnapshotsTest {
   void aSnapshotThatArrivesDuringARestoreIsSentOnce() {
     Member member = memberThatRestoresAndNeedsASnapshot();
     cluster.pass(39_000);
-    assertThat(member.storage.lastIndex()).isEqualTo(5);
+    assertThat(member.storage.lastIndex()).isEqualTo(4);
     cluster.pass(1_500);
     assertThat(member.count).isEqualTo(300);
     assertThat(cluster.get(1).sent(MsgSnap)).isOne();

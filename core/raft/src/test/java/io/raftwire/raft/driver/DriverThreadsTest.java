@@ -108,7 +108,7 @@ class DriverThreadsTest {
     awaitLeader(raft);
     raft.propose(DATA).block();
     await().atMost(PATIENCE).until(() -> entered.getCount() == 0);
-    assertThat(raft.status().block().applied()).isEqualTo(3);
+    assertThat(raft.status().block().applied()).isEqualTo(2);
     raft.stop().block();
     released.countDown();
     running.join();

@@ -102,7 +102,7 @@ class QueriesAndSnapshotsTest {
   void aSnapshotIsCapturedBetweenTwoCallsWheneverOneIsDue() {
     propose(7);
     assertThat(captured).containsExactly("-3 3", "-6 6");
-    assertThat(storage.snapshot().orElseThrow().getMetadata().getIndex()).isEqualTo(9);
+    assertThat(storage.snapshot().orElseThrow().getMetadata().getIndex()).isEqualTo(8);
   }
 
   @Test
