@@ -2,10 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.testkit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.ResourceLeakDetector;
 import io.netty.util.ResourceLeakDetectorFactory;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -69,8 +74,9 @@ public final class LeakCollector implements BlockHoundIntegration {
   private static void checkLast() {
     List<String> leaks = leaks();
     if (!leaks.isEmpty()) {
-      System.err.println(leaks.size() + " LEAK(S) found by Netty: " + leaks);
-      System.err.flush();
+      // Surefire has replaced System.err with its channel to Maven, which is closed by now.
+      PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, UTF_8);
+      err.println(leaks.size() + " LEAK(S) found by Netty: " + leaks);
       Runtime.getRuntime().halt(EXIT_CODE);
     }
   }
