@@ -106,6 +106,9 @@ class SlowSubscriberTest {
     withheld.await();
     released.tryEmitEmpty();
     assertThat(onWorker).succeedsWithin(WAIT);
+    // The responses that the event loop reads in one turn share a worker. It may write many
+    // requests within that turn, but a single one only afterwards.
+    assertThat(client.group(0).read(7L).block(WAIT)).isEqualTo(7);
 
     // A result that waits for its subscriber must not keep its place in the session's window.
     Flux<Long> others = Flux.range(0, Session.WINDOW).flatMap(any -> client.group(1).propose(7L));
