@@ -18,8 +18,9 @@ public final class CommandFailedException extends RaftwireException {
   }
 
   /**
-   * Returns whether the command may have been applied, or may still be. If not, it is safe to
-   * propose it again.
+   * Returns whether the command may have been applied, or may still be. If not, it takes no effect
+   * unless its {@code Mono} is subscribed again. A further subscription is safe in both cases, but
+   * a further call of {@code propose} is another command.
    */
   public boolean isIndeterminate() {
     return indeterminate;

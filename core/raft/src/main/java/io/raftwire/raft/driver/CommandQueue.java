@@ -15,16 +15,21 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import reactor.core.Disposable;
 import reactor.core.publisher.MonoSink;
 
 /**
- * The commands of this member, from their subscription to their result. Except for {@link
+ * The commands of this member, from their first subscription to their outcome. Except for {@link
  * #callsOf}, only the driver's tasks use this class.
+ *
+ * <p>An entry stays in flight until its fate is known, even after its commands have timed out. So a
+ * later subscriber gets the result, or proposes the command again once it is certainly lost. A
+ * later term proves that. Within the term, a follower sends a <i>tombstone</i>: an entry with the
+ * same header and no commands. The {@link DuplicateFilter} admits only one of the two.
  */
 final class CommandQueue<R> {
 
@@ -34,28 +39,22 @@ final class CommandQueue<R> {
   private static final long MIN_ENTRY_BYTES = 16 << 10;
   private static final long MAX_BACKOFF_TICKS = 10;
 
-  /** One subscription. It is disposed when it no longer waits for a result. */
-  static final class Call<R> implements Disposable {
+  /** One call of {@link Commands#propose}. */
+  static final class Call<R> extends Proposal<R> {
     private final ByteString command;
-    private final MonoSink<R> sink;
+    // That of the present subscribers.
     private long deadline;
     private @Nullable R result;
     private boolean completed;
-    private volatile boolean disposed;
 
-    Call(ByteString command, MonoSink<R> sink) {
+    private Call(ByteString command, Executor signals) {
+      super(signals);
       this.command = command;
-      this.sink = sink;
     }
 
     void complete(@Nullable R value) {
       result = value;
       completed = true;
-    }
-
-    @Override
-    public void dispose() {
-      disposed = true;
     }
   }
 
@@ -67,6 +66,7 @@ final class CommandQueue<R> {
     final long commit;
     long bytes = CommandEntry.HEADER_BYTES;
     ByteString data = ByteString.EMPTY;
+    long deadline;
     boolean mayBeLost;
     long resendAt;
     long backoff = 1;
@@ -81,6 +81,8 @@ final class CommandQueue<R> {
   private final long maxEntryBytes;
   private final long timeoutTicks;
   private final TaskQueue results;
+  // One start for many results lets the callers' next commands share an entry.
+  private final Executor signals;
   // In the order of the deadlines.
   private final Deque<Call<R>> waiting = new ArrayDeque<>();
   // Without this number, an entry from before a restart could complete a new call.
@@ -97,20 +99,33 @@ final class CommandQueue<R> {
     this.maxEntryBytes = maxEntryBytes;
     this.timeoutTicks = timeoutTicks;
     this.results = results;
+    this.signals = results::executeLater;
   }
 
-  void add(Call<R> call) {
-    call.deadline = now + timeoutTicks;
-    waiting.add(call);
-    if (stopped != null) {
-      fail(stopped);
+  /** Returns a call without a subscriber. From any thread. */
+  Call<R> newCall(ByteString command) {
+    return new Call<>(command, signals);
+  }
+
+  void subscribe(Call<R> call, MonoSink<R> subscriber) {
+    boolean queued = call.join(subscriber);
+    if (queued || call.deadline < now) {
+      call.deadline = now + timeoutTicks;
+    }
+    if (queued) {
+      waiting.add(call);
+      if (stopped != null) {
+        fail(stopped);
+      }
+    } else {
+      results.start();
     }
   }
 
   /** Proposes one entry with at most this many commands, and returns whether it has. */
   boolean admit(RawNode node, HardState state, long maxCommands) {
-    while (!waiting.isEmpty() && waiting.getFirst().disposed) {
-      waiting.removeFirst();
+    while (!waiting.isEmpty() && !waiting.getFirst().isAwaited()) {
+      waiting.removeFirst().withdraw();
     }
     if (waiting.isEmpty() || inflightBytes >= MAX_INFLIGHT_BYTES) {
       return false;
@@ -119,16 +134,16 @@ final class CommandQueue<R> {
     List<ByteString> commands = new ArrayList<>();
     for (Call<R> call : waiting) {
       long bytes = batch.bytes + CommandEntry.BYTES_PER_COMMAND + call.command.size();
-      boolean fits = !call.disposed && bytes <= maxEntryBytes && commands.size() < maxCommands;
+      boolean fits = call.isAwaited() && bytes <= maxEntryBytes && commands.size() < maxCommands;
       if (!fits && !commands.isEmpty()) {
         break;
       }
       batch.bytes = bytes;
+      batch.deadline = call.deadline;
       batch.calls.add(call);
       commands.add(call.command);
     }
-    long oldest = proposed.isEmpty() ? sequence : proposed.keySet().iterator().next();
-    batch.data = CommandEntry.encode(new Header(batch.term, proposer, sequence, oldest), commands);
+    batch.data = encode(batch, sequence, commands);
     if (node.propose(batch.data).isDropped()) {
       return false;
     }
@@ -137,6 +152,11 @@ final class CommandQueue<R> {
     inflightBytes += batch.bytes;
     proposed.put(sequence++, batch);
     return true;
+  }
+
+  private ByteString encode(Batch<R> batch, long number, List<ByteString> commands) {
+    long oldest = proposed.isEmpty() ? number : proposed.keySet().iterator().next();
+    return CommandEntry.encode(new Header(batch.term, proposer, number, oldest), commands);
   }
 
   /** Notes that the connection to the leader may have lost any entry in flight. */
@@ -183,12 +203,14 @@ final class CommandQueue<R> {
 
   /** Signals the results of a call of the apply stage, and repeats what it proves to be lost. */
   void applied(Committed work) {
+    List<Call<R>> lost = new ArrayList<>();
     for (Entry entry : work.commands()) {
-      Batch<R> batch = CommandEntry.count(entry) > 0 ? batchOf(entry) : null;
-      if (batch != null) {
+      Batch<R> batch = batchOf(entry);
+      if (batch != null && batch.term == entry.getTerm()) {
         proposed.remove(CommandEntry.header(entry).sequence());
         inflightBytes -= batch.bytes;
-        batch.calls.forEach(this::signal);
+        boolean isTombstone = CommandEntry.count(entry) == 0;
+        batch.calls.forEach(isTombstone ? lost::add : this::settle);
       }
     }
     if (work.isSnapshot()) {
@@ -201,55 +223,74 @@ final class CommandQueue<R> {
     }
     if (work.term() > appliedTerm) {
       appliedTerm = work.term();
-      remove(batch -> batch.term < appliedTerm, this::repeat);
-      List<Call<R>> all = new ArrayList<>(waiting);
-      all.sort(Comparator.comparingLong(call -> call.deadline));
-      waiting.clear();
-      waiting.addAll(all);
+      remove(batch -> batch.term < appliedTerm && batch.mayBeInSnapshot, this::loseInSnapshot);
+      remove(batch -> batch.term < appliedTerm, batch -> lost.addAll(batch.calls));
     }
-    // One start for all results lets the callers' next commands share an entry.
+    if (!lost.isEmpty()) {
+      repeat(lost);
+    }
     results.start();
   }
 
-  private void signal(Call<R> call) {
-    if (!call.completed) {
-      fail(call, "the apply stage has set no result for the command", true, null);
-    } else if (!call.disposed) {
-      results.executeLater(() -> call.sink.success(call.result));
-    }
+  private void settle(Call<R> call) {
+    call.settle(
+        call.completed
+            ? subscriber -> subscriber.success(call.result)
+            : failure("the apply stage has set no result for the command", true, null));
   }
 
-  private void repeat(Batch<R> batch) {
-    if (batch.mayBeInSnapshot) {
-      batch.calls.forEach(call -> fail(call, "a snapshot may include the command", true, null));
-    } else {
-      waiting.addAll(batch.calls);
+  private void loseInSnapshot(Batch<R> batch) {
+    batch.calls.forEach(
+        call -> call.settle(failure("a snapshot may include the command", true, null)));
+  }
+
+  private void repeat(List<Call<R>> lost) {
+    List<Call<R>> all = new ArrayList<>(waiting);
+    for (Call<R> call : lost) {
+      if (call.isAwaited()) {
+        all.add(call);
+      } else {
+        call.withdraw();
+      }
     }
+    all.sort(Comparator.comparingLong(call -> call.deadline));
+    waiting.clear();
+    waiting.addAll(all);
   }
 
   void tick() {
     now++;
     while (!waiting.isEmpty() && waiting.getFirst().deadline < now) {
-      fail(
-          waiting.removeFirst(),
-          "the command has timed out while it waited for a leader or for capacity",
-          false,
-          null);
+      String reason = "the command has timed out while it waited for a leader or for capacity";
+      refuse(waiting.removeFirst(), reason, null);
     }
-    for (Batch<R> batch : proposed.values()) {
-      for (int i = 0; i < batch.calls.size() && batch.calls.get(i).deadline < now; i++) {
-        fail(batch.calls.get(i), "the command has timed out", true, null);
+    remove(batch -> batch.deadline < now && batch.mayBeInSnapshot, this::loseInSnapshot);
+    proposed.forEach(this::expire);
+    results.start();
+  }
+
+  private void expire(long number, Batch<R> batch) {
+    for (Call<R> call : batch.calls) {
+      if (call.deadline < now) {
+        call.signal(failure("the command has timed out", true, null));
       }
     }
-    remove(batch -> batch.calls.get(batch.calls.size() - 1).deadline < now, batch -> {});
+    // A tombstone may be lost without a report too, so it is repeated after each further timeout.
+    if (batch.deadline < now) {
+      batch.deadline = now + timeoutTicks;
+      batch.data = encode(batch, number, List.of());
+      batch.mayBeLost = true;
+    }
   }
 
   void fail(Throwable cause) {
     stopped = cause;
     String reason = "the driver has terminated before the command's result";
-    remove(batch -> true, batch -> batch.calls.forEach(call -> fail(call, reason, true, cause)));
-    waiting.forEach(call -> fail(call, reason, false, cause));
+    Consumer<MonoSink<R>> unknown = failure(reason, true, cause);
+    remove(batch -> true, batch -> batch.calls.forEach(call -> call.settle(unknown)));
+    waiting.forEach(call -> refuse(call, reason, cause));
     waiting.clear();
+    results.start();
   }
 
   private void remove(Predicate<Batch<R>> condition, Consumer<Batch<R>> action) {
@@ -262,11 +303,13 @@ final class CommandQueue<R> {
     }
   }
 
-  private void fail(Call<R> call, String reason, boolean indeterminate, @Nullable Throwable cause) {
-    if (!call.disposed) {
-      call.dispose();
-      results.execute(
-          () -> call.sink.error(new CommandFailedException(reason, indeterminate, cause)));
-    }
+  private void refuse(Call<R> call, String reason, @Nullable Throwable cause) {
+    call.withdraw();
+    call.signal(failure(reason, false, cause));
+  }
+
+  private Consumer<MonoSink<R>> failure(
+      String reason, boolean indeterminate, @Nullable Throwable cause) {
+    return subscriber -> subscriber.error(new CommandFailedException(reason, indeterminate, cause));
   }
 }

@@ -72,7 +72,7 @@ public final class Commands<C, R> {
   /**
    * Creates the commands of a driver, whose {@link RaftDriver#propose} then fails.
    *
-   * @param timeout the time from a subscription to its failure, counted in the driver's ticks
+   * @param timeout the time from a first subscription to its failure, counted in the driver's ticks
    * @throws IllegalStateException if the driver has commands already, or if its stages run
    */
   public static <C, R> Commands<C, R> create(
@@ -81,32 +81,45 @@ public final class Commands<C, R> {
   }
 
   /**
-   * Proposes a command. It waits while there is no leader, while this member has 4 MiB of commands
-   * in flight, and while its apply stage lags by more than an election timeout.
+   * Proposes a command. <b>One call is one command, which is applied at most once,</b> however
+   * often the {@code Mono} is subscribed and whatever operators follow:
    *
-   * <p>A cancellation, such as that of a {@code timeout} operator, only withdraws a command that
-   * still waits. So a {@code retry} may apply the command twice, unless it is limited to a {@link
-   * CommandFailedException} that is not indeterminate.
+   * <pre>{@code
+   * commands.propose(five).timeout(Duration.ofSeconds(1)).retry(3); // applied once
+   * Mono.defer(() -> commands.propose(five)).repeat(9);             // applied ten times
+   * }</pre>
+   *
+   * <p>The command waits while there is no leader, while this member has 4 MiB of commands in
+   * flight, and while its apply stage lags by more than an election timeout. The cancellation of
+   * its last subscriber only withdraws a command that still waits. A further subscription
+   *
+   * <ul>
+   *   <li>joins a pending command, and shares its timeout;
+   *   <li>after a result receives the same object;
+   *   <li>after a definite failure or a withdrawal proposes the command again;
+   *   <li>after an indeterminate timeout waits for the outcome again, and receives the result even
+   *       if the command was applied in between;
+   *   <li>after any other indeterminate failure fails in the same way.
+   * </ul>
    *
    * @param command at least 297 bytes below the transport's {@code maxMessageBytes}
-   * @return a cold {@code Mono}, for which each subscription is one command. It emits the result on
-   *     the driver's thread for results, once this member has applied the command. It fails with an
-   *     {@link IllegalArgumentException} if the command is too large or cannot be decoded. It fails
-   *     with a {@link CommandFailedException} after the timeout, if the driver terminates, or if
-   *     the result is lost because this member has caught up by a snapshot.
+   * @return a cold {@code Mono}, which emits the result on the driver's thread for results, once
+   *     this member has applied the command. It fails with an {@link IllegalArgumentException} if
+   *     the command is too large or cannot be decoded. It fails with a {@link
+   *     CommandFailedException} after the timeout, if the driver terminates, or if the result is
+   *     lost because this member has caught up by a snapshot.
    */
   @CheckReturnValue
   public Mono<R> propose(ByteString command) {
-    requireNonNull(command, "command");
+    CommandQueue.Call<R> call = queue.newCall(requireNonNull(command, "command"));
     return Mono.create(
         sink -> {
           raft.checkSize(
               command.size(), CommandEntry.HEADER_BYTES + CommandEntry.BYTES_PER_COMMAND);
           // In the log, a command that cannot be decoded would stop every member for good.
           decode(command);
-          CommandQueue.Call<R> call = new CommandQueue.Call<>(command, sink);
-          sink.onCancel(call);
-          raft.submit(() -> queue.add(call));
+          raft.submit(() -> queue.subscribe(call, sink));
+          sink.onCancel(() -> raft.submit(() -> call.leave(sink)));
         });
   }
 

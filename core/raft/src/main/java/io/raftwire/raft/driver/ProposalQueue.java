@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import reactor.core.publisher.MonoSink;
 
 /**
  * The proposals that the algorithm has not taken yet. They stay here while there is no leader, and
@@ -22,9 +23,9 @@ final class ProposalQueue {
 
   private final RawNode node;
   private final long maxBatchBytes;
-  private final Map<Requester<Void>, ByteString> commands = new LinkedHashMap<>();
+  private final Map<Proposal<Void>, ByteString> commands = new LinkedHashMap<>();
   // The configuration changes of this member, which have no sender, and forwarded proposals.
-  private final Map<Requester<Void>, Message> messages = new LinkedHashMap<>();
+  private final Map<Proposal<Void>, Message> messages = new LinkedHashMap<>();
   private final DuplicateFilter appended = new DuplicateFilter();
   private boolean hasCommands;
 
@@ -38,34 +39,40 @@ final class ProposalQueue {
     hasCommands = true;
   }
 
-  void add(Requester<Void> requester, ByteString command) {
-    commands.put(requester, command);
+  void add(Proposal<Void> proposal, ByteString command) {
+    commands.put(proposal, command);
   }
 
-  void add(Requester<Void> requester, Message proposal) {
+  void add(Proposal<Void> proposal, Message message) {
+    // A malformed entry terminates the driver, which must then fail this proposal too.
+    messages.put(proposal, message);
     // A copy that waited here would take the capacity of the follower's new proposals.
-    if (headers(proposal).stream().anyMatch(appended::contains)) {
-      requester.success(null);
-    } else {
-      messages.put(requester, proposal);
+    if (headers(message).stream().anyMatch(appended::contains)) {
+      messages.remove(proposal);
+      proposal.settle(MonoSink::success);
     }
   }
 
-  private List<Header> headers(Message proposal) {
-    return proposal.getEntriesList().stream()
+  private List<Header> headers(Message message) {
+    return message.getEntriesList().stream()
         .filter(entry -> hasCommands && entry.getType() == EntryType.EntryNormal)
         .map(CommandEntry::header)
         .toList();
   }
 
-  void remove(Requester<Void> requester) {
-    commands.remove(requester);
-    messages.remove(requester);
+  /** Removes a subscriber, and withdraws a proposal that has no other. */
+  void cancel(Proposal<Void> proposal, MonoSink<Void> subscriber) {
+    proposal.leave(subscriber);
+    if (!proposal.isAwaited()) {
+      commands.remove(proposal);
+      messages.remove(proposal);
+      proposal.withdraw();
+    }
   }
 
   void fail(Throwable cause) {
-    commands.keySet().forEach(requester -> requester.error(cause));
-    messages.keySet().forEach(requester -> requester.error(cause));
+    commands.keySet().forEach(proposal -> proposal.refuse(cause));
+    messages.keySet().forEach(proposal -> proposal.refuse(cause));
     commands.clear();
     messages.clear();
   }
@@ -87,7 +94,7 @@ final class ProposalQueue {
     if (commands.isEmpty()) {
       return false;
     }
-    List<Requester<Void>> requesters = new ArrayList<>();
+    List<Proposal<Void>> proposals = new ArrayList<>();
     List<ByteString> batch = new ArrayList<>();
     long bytes = 0;
     for (var waiting : commands.entrySet()) {
@@ -95,21 +102,21 @@ final class ProposalQueue {
       if (bytes > maxBatchBytes && !batch.isEmpty()) {
         break;
       }
-      requesters.add(waiting.getKey());
+      proposals.add(waiting.getKey());
       batch.add(waiting.getValue());
     }
     if (node.propose(batch).isDropped()) {
       return false;
     }
-    for (Requester<Void> requester : requesters) {
-      commands.remove(requester);
-      requester.success(null);
+    for (Proposal<Void> proposal : proposals) {
+      commands.remove(proposal);
+      proposal.settle(MonoSink::success);
     }
     return true;
   }
 
-  private boolean admit(Requester<Void> requester, Message proposal, ClusterMembers members) {
-    for (Entry entry : proposal.getEntriesList()) {
+  private boolean admit(Proposal<Void> proposal, Message message, ClusterMembers members) {
+    for (Entry entry : message.getEntriesList()) {
       if (entry.getType() != EntryType.EntryNormal) {
         // The leader would silently append an empty entry instead.
         if (node.isConfChangePending() || members.isLeavingJoint()) {
@@ -118,19 +125,19 @@ final class ProposalQueue {
         try {
           members.check(ConfChanges.decode(entry));
         } catch (IllegalArgumentException e) {
-          requester.error(e);
+          proposal.refuse(e);
           return true;
         }
       }
     }
-    List<Header> headers = headers(proposal);
+    List<Header> headers = headers(message);
     if (headers.stream().noneMatch(appended::contains)) {
-      if (node.step(proposal).isDropped()) {
+      if (node.step(message).isDropped()) {
         return false;
       }
       headers.forEach(appended::add);
     }
-    requester.success(null);
+    proposal.settle(MonoSink::success);
     return true;
   }
 }

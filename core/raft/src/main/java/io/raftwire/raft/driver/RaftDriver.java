@@ -484,7 +484,9 @@ public final class RaftDriver implements Raft {
 
   /**
    * Proposes an entry, for an application that needs no {@link Commands}. A follower forwards it to
-   * the leader. A cancellation withdraws a proposal that still waits.
+   * the leader. One call is at most one entry, however often it is subscribed. So to repeat a
+   * proposal that may be lost, call this method again, as {@code Mono.defer} does. The cancellation
+   * of its last subscriber withdraws a proposal that still waits.
    *
    * @param data not empty, and at least 256 bytes below the transport's {@code maxMessageBytes}
    * @return completes when this member has accepted the proposal, which <b>may still be lost</b>.
@@ -499,7 +501,7 @@ public final class RaftDriver implements Raft {
       return Mono.error(
           new IllegalStateException("this driver has Commands (expected: Commands.propose)"));
     }
-    return enqueue(results, data.size(), requester -> loop.proposals.add(requester, data));
+    return enqueue(results, data.size(), proposal -> loop.proposals.add(proposal, data));
   }
 
   /** Creates the queue of this driver's {@link Commands}. */
@@ -540,23 +542,26 @@ public final class RaftDriver implements Raft {
   }
 
   private Mono<Void> proposeChange(Entry change) {
-    Message proposal = Message.newBuilder().setType(MessageType.MsgProp).addEntries(change).build();
+    Message message = Message.newBuilder().setType(MessageType.MsgProp).addEntries(change).build();
     return enqueue(
-        results,
-        proposal.getSerializedSize(),
-        requester -> loop.proposals.add(requester, proposal));
+        results, message.getSerializedSize(), proposal -> loop.proposals.add(proposal, message));
   }
 
-  private Mono<Void> enqueue(Executor signals, long bytes, Consumer<Requester<Void>> add) {
-    return Mono.defer(
-        () -> {
+  private Mono<Void> enqueue(Executor signals, long bytes, Consumer<Proposal<Void>> add) {
+    Proposal<Void> proposal = new Proposal<>(signals);
+    return Mono.create(
+        sink -> {
           checkSize(bytes, 0);
-          return request(
-              signals,
-              requester -> {
-                add.accept(requester);
-                onCancel(requester, () -> loop.proposals.remove(requester));
+          submit(
+              () -> {
+                boolean queued = proposal.join(sink);
+                if (queued && stopped != null) {
+                  proposal.refuse(stopped);
+                } else if (queued) {
+                  add.accept(proposal);
+                }
               });
+          sink.onCancel(() -> submit(() -> loop.proposals.cancel(proposal, sink)));
         });
   }
 
@@ -754,7 +759,7 @@ public final class RaftDriver implements Raft {
     if (requireNonNull(message, "message").getType() == MessageType.MsgProp) {
       long bytes = message.getEntriesList().stream().mapToLong(e -> e.getData().size()).sum();
       return enqueue(
-          Runnable::run, Math.max(1, bytes), requester -> loop.proposals.add(requester, message));
+          Runnable::run, Math.max(1, bytes), proposal -> loop.proposals.add(proposal, message));
     }
     return request(
         Runnable::run,

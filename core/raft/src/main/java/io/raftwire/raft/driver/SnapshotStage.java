@@ -43,6 +43,8 @@ final class SnapshotStage {
   // The log still has the entries, so the member loses nothing.
   private Mono<Void> write(Mono<Void> snapshot) {
     return snapshot
+        // The subscriber's onErrorContinue would let a snapshot with gaps replace the log.
+        .onErrorStop()
         .doOnError(cause -> log.warn("{}: a snapshot has failed, keeping the log", id, cause))
         .onErrorComplete()
         .doOnTerminate(() -> writing = false);

@@ -112,8 +112,13 @@ final class Stage<W> {
           Consumer<Throwable> onError = cause -> finish(() -> terminate.accept(cause));
           recorder.callStarted(name);
           try {
+            // The subscriber's onErrorContinue would let a call that has skipped a step complete.
             Mono<?> result =
-                current.function().apply(job.work()).contextWrite(current.sink().contextView());
+                current
+                    .function()
+                    .apply(job.work())
+                    .onErrorStop()
+                    .contextWrite(current.sink().contextView());
             call.replace(result.subscribe(null, onError, () -> finish(job.onSuccess())));
           } catch (Throwable e) {
             // Reactor throws a LinkageError or a VirtualMachineError instead of signalling it.

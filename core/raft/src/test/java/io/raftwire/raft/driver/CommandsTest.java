@@ -175,9 +175,103 @@ class CommandsTest {
     var result = propose(cluster.get(3), "lost");
     cluster.pass(8_000);
     leader.raft.transferLeadership(MemberId.of(2)).block();
-    cluster.pass(2_300);
+    cluster.pass(1_900);
     assertThat(cluster.get(3).sent(MsgProp)).isEqualTo(2);
+    cluster.pass(400);
     assertFailed(result, true, "timed out");
+  }
+
+  @Test
+  void aRetryAfterTheTimeoutGetsTheResultOfASlowApply() {
+    cluster.elect(3);
+    Member follower = cluster.get(3);
+    follower.commandMillis = 25_000;
+    var result = follower.commands.propose(DATA).retry(2).toFuture();
+    cluster.pass(30_000);
+    assertThat(result).isCompletedWithValue(1L);
+    assertThat(cluster.all()).allSatisfy(member -> assertThat(member.count).isOne());
+  }
+
+  @Test
+  void aLostCommandThatHasTimedOutIsProposedAgainOnlyForASubscriber() {
+    Member leader = cluster.elect(3);
+    List<Message> late = new ArrayList<>();
+    cluster.lost = message -> message.getType() == MsgProp && late.add(message);
+    Mono<Long> proposal = cluster.get(3).commands.propose(DATA);
+    var first = proposal.toFuture();
+    cluster.pass(60_000);
+    assertFailed(first, true, "timed out");
+
+    cluster.lost = message -> false;
+    cluster.pass(11_000);
+    late.forEach(message -> leader.raft.process(message).block());
+    assertThat(leader.count).isZero();
+    assertThat(proposal.toFuture()).isCompletedWithValue(1L);
+    assertThat(leader.count).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRetryWithinTheTermIsAppliedOnceWhicheverEntryArrivesFirst(boolean originalFirst) {
+    Member leader = cluster.elect(3);
+    List<Message> late = new ArrayList<>();
+    cluster.lost = message -> message.getType() == MsgProp && late.add(message);
+    var result = cluster.get(3).commands.propose(DATA).retry(1).toFuture();
+    cluster.pass(11_000);
+
+    cluster.lost = message -> false;
+    leader.raft.process(late.remove(originalFirst ? 0 : 1)).block();
+    leader.raft.process(late.remove(0)).block();
+    cluster.pass(200);
+    assertThat(result).isCompletedWithValue(1L);
+    assertThat(cluster.all()).allSatisfy(member -> assertThat(member.count).isOne());
+  }
+
+  @Test
+  void commandsThatAreLostWithoutAReportHoldUpNoLaterOneForGood() {
+    cluster.elect(3);
+    cluster.lost = message -> message.getType() == MsgProp;
+    for (int i = 0; i < 300; i++) {
+      propose(cluster.get(3), "lost");
+    }
+    cluster.pass(15_000);
+    cluster.lost = message -> false;
+    var later = propose(cluster.get(3), "later");
+    cluster.pass(10_000);
+    assertThat(later).isCompletedWithValue(1L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aCommandThatASnapshotMayIncludeIsNotProposedByARetry(boolean newTerm) {
+    Member leader = cluster.elect(3);
+    Member follower = cluster.get(3);
+    cluster.lost = message -> message.getTo() == 3 && message.getType() == MsgApp;
+    var result = follower.commands.propose(DATA).retry(5).toFuture();
+    follower.partitioned = true;
+    if (newTerm) {
+      leader.raft.transferLeadership(MemberId.of(2)).block();
+    }
+    cluster.pass(3_000);
+    cluster.get(newTerm ? 2 : 1).snapshot().block();
+    cluster.lost = message -> false;
+    follower.partitioned = false;
+    cluster.pass(10_000);
+    assertFailed(result, true, "a snapshot may include the command");
+    assertThat(cluster.all()).allSatisfy(member -> assertThat(member.count).isOne());
+  }
+
+  @Test
+  void aSubscriptionAfterAWithdrawalProposesTheCommand() {
+    cluster.found(3);
+    Mono<Long> proposal = cluster.get(2).commands.propose(DATA);
+    proposal.subscribe().dispose();
+    cluster.pass(3_000);
+    assertThat(cluster.get(2).count).isZero();
+    assertThat(proposal.toFuture()).isCompletedWithValue(1L);
+
+    cluster.get(2).stop();
+    assertThat(proposal.toFuture()).isCompletedWithValue(1L);
   }
 
   @Test

@@ -55,6 +55,72 @@ class RaftDriverTest {
   }
 
   @Test
+  void oneCallIsOneEntryHoweverOftenItIsSubscribed() {
+    cluster.found(3);
+    RaftDriver raft = cluster.get(1).raft;
+    Mono<Void> proposal = raft.propose(DATA);
+    Mono<Void> withdrawn = raft.propose(DATA);
+    withdrawn.subscribe().dispose();
+    Disposable cancelled = proposal.subscribe();
+    var joined = Mono.when(proposal, proposal).toFuture();
+    cancelled.dispose();
+    cluster.pass(3_000);
+    assertThat(joined).isCompleted();
+    assertThat(proposal.toFuture()).isCompleted();
+    assertAllCount(1);
+
+    withdrawn.repeat(2).blockLast();
+    cluster.pass(200);
+    assertAllCount(2);
+
+    long before = cluster.get(1).storage.lastIndex();
+    MemberId learner = MemberId.of(4);
+    raft.proposeConfChange(ClusterChanges.addLearner(learner, VirtualCluster.url(4)))
+        .repeat(2)
+        .blockLast();
+    assertThat(cluster.get(1).storage.lastIndex()).isEqualTo(before + 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"save", "apply"})
+  void aLaterOnErrorContinueDoesNotMakeAFailedCallCountAsDone(String stage) {
+    MemoryStorage storage = new MemoryStorage();
+    RaftDriver raft = RaftDriver.builder(MemberId.of(1), storage).scheduler(cluster.time).build();
+    Mono<Void> failing =
+        Flux.just(1, 2).concatMap(row -> Mono.error(new IOException("disk full"))).then();
+    var running =
+        Mono.when(
+                raft.saveWith(write -> stage.equals("save") ? failing : storage.save(write)),
+                raft.applyWith(work -> stage.equals("apply") ? failing : Mono.empty()))
+            .onErrorContinue((error, value) -> {})
+            .toFuture();
+    raft.bootstrap(List.of(MemberId.of(1))).onErrorComplete().subscribe();
+    cluster.pass(3_000);
+
+    assertThatThrownBy(() -> running.getNow(null)).hasRootCauseMessage("disk full");
+  }
+
+  @Test
+  void aLaterOnErrorContinueDoesNotMakeASnapshotSkipAFailedStep() {
+    MemoryStorage storage = new MemoryStorage();
+    RaftDriver raft = RaftDriver.builder(MemberId.of(1), storage).scheduler(cluster.time).build();
+    Mono<ByteString> rows =
+        Flux.just("1", "unreadable").map(Long::valueOf).then(Mono.just(ByteString.EMPTY));
+    Mono.when(
+            raft.saveWith(storage::save),
+            raft.applyWith(work -> Mono.empty()),
+            raft.snapshotWith(
+                commands -> true, at -> rows.flatMap(data -> storage.createSnapshot(at, data))))
+        .onErrorContinue((error, value) -> {})
+        .subscribe();
+    raft.bootstrap(List.of(MemberId.of(1))).block();
+    cluster.pass(3_000);
+
+    assertThat(log.warnings).anyMatch(line -> line.contains("a snapshot has failed"));
+    assertThat(storage.firstIndex()).isOne();
+  }
+
+  @Test
   void aFollowersProposalIsAppliedEverywhere() {
     cluster.elect(3);
     cluster.get(3).raft.propose(DATA).block();
@@ -537,7 +603,7 @@ class RaftDriverTest {
     leader.partitioned = true;
     List<CompletableFuture<?>> pending = new ArrayList<>();
     pending.add(leader.raft.readIndex().toFuture());
-    pending.add(leader.raft.propose(MEGABYTE).repeat().then().toFuture());
+    pending.add(Mono.defer(() -> leader.raft.propose(MEGABYTE)).repeat().then().toFuture());
     pending.add(leader.raft.members().then().toFuture());
     assertThat(pending).noneMatch(CompletableFuture::isDone);
 
