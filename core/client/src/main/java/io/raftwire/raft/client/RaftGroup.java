@@ -35,6 +35,9 @@ import reactor.core.publisher.Mono;
  *   <li>a {@link io.raftwire.RaftwireException} if a query throws any other exception.
  * </ul>
  *
+ * <p>A later {@code onErrorContinue} turns none of these into a success. It reaches only the
+ * operators of the producer that is passed to {@link #proposeAll}.
+ *
  * @param <C> the command type
  * @param <R> the type of a command's result
  * @param <Q> the query type

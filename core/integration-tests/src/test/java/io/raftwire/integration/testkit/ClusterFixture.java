@@ -158,6 +158,15 @@ public abstract class ClusterFixture {
         .isNotNull();
   }
 
+  /** Also asserts that a subsequent {@code onErrorContinue} gets no error to skip. */
+  public static AbstractThrowableAssert<?, ? extends Throwable> assertFailsDespiteContinue(
+      Mono<?> mono) {
+    List<Throwable> skipped = new CopyOnWriteArrayList<>();
+    var failure = assertFails(mono.onErrorContinue((error, value) -> skipped.add(error)));
+    assertThat(skipped).isEmpty();
+    return failure;
+  }
+
   public static RequestException assertFails(Mono<?> request, Reason... reasons) {
     RequestException failure = catchThrowableOfType(RequestException.class, () -> get(request));
     assertThat(failure).as("the request's failure").isNotNull();

@@ -107,6 +107,7 @@ public record AdminCalls(
                 Flux.fromIterable(response.getEventsList())
                     .concatWith(check(response).then(Mono.empty())),
             0)
+        .onErrorStop()
         .contextWrite(context -> context.put(TransportFactory.LONG_RUNNING, true));
   }
 
@@ -151,7 +152,8 @@ public record AdminCalls(
                   .doOnRequest(count -> Objects.requireNonNull(demand.get()).tryEmitEmpty());
             })
         .<ByteString>dematerialize()
-        .concatMap(element -> Mono.fromCallable(() -> parse(url, element)).hide(), 0);
+        .concatMap(element -> Mono.fromCallable(() -> parse(url, element)).hide(), 0)
+        .onErrorStop();
   }
 
   private static AdminResponse parse(PeerUrl url, ByteString element)

@@ -49,7 +49,11 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Builds each admin request, and sends it to a remote member or to a host in this process. */
+/**
+ * Builds each admin request, and sends it to a remote member or to a host in this process. An
+ * operator that can fail is followed by {@code onErrorStop}, or a caller's {@code onErrorContinue}
+ * would turn the failure into a success.
+ */
 public final class DefaultRaftAdmin implements RaftAdmin {
 
   private static final Duration MIN_PROBE_TIMEOUT = Duration.ofSeconds(3);
@@ -133,7 +137,8 @@ public final class DefaultRaftAdmin implements RaftAdmin {
         .doOnNext(
             found ->
                 Arguments.check(
-                    found.equals(cluster()), "cluster id at " + url, found, cluster().toString()));
+                    found.equals(cluster()), "cluster id at " + url, found, cluster().toString()))
+        .onErrorStop();
   }
 
   @Override
@@ -166,7 +171,8 @@ public final class DefaultRaftAdmin implements RaftAdmin {
   @Override
   public Mono<GroupStatus> members() {
     return Mono.defer(() -> calls.ask(url, target.get()))
-        .map(response -> toStatus(response.getGroups(0)));
+        .map(response -> toStatus(response.getGroups(0)))
+        .onErrorStop();
   }
 
   @Override
@@ -201,7 +207,8 @@ public final class DefaultRaftAdmin implements RaftAdmin {
                                 status.term(),
                                 status.commitIndex(),
                                 members,
-                                status.placement())));
+                                status.placement())))
+        .onErrorStop();
   }
 
   /** Asks another member directly; empty unless that member of this cluster responds. */
@@ -240,6 +247,7 @@ public final class DefaultRaftAdmin implements RaftAdmin {
     return calls
         .ask(url, AdminRequest.newBuilder().setLocal(true).build())
         .flatMapIterable(response -> response.getGroups(0).getMembers().getBarredList())
+        .onErrorStop()
         .collectMap(
             one -> Addressing.BY_HOST.hostOf(MemberId.of(one.getId())),
             one -> PeerUrls.parse(one.getUrls()),
@@ -260,6 +268,7 @@ public final class DefaultRaftAdmin implements RaftAdmin {
     return calls
         .ask(url, AdminRequest.newBuilder().setLocal(true).build())
         .flatMapIterable(response -> field.apply(response.getGroups(0)).entrySet())
+        .onErrorStop()
         .collectMap(one -> MemberId.of(one.getKey()), Map.Entry::getValue, TreeMap::new);
   }
 
@@ -270,7 +279,7 @@ public final class DefaultRaftAdmin implements RaftAdmin {
 
   @Override
   public Flux<GroupStatus> groups() {
-    return calls.list(url).map(DefaultRaftAdmin::toStatus);
+    return calls.list(url).map(DefaultRaftAdmin::toStatus).onErrorStop();
   }
 
   @Override
@@ -392,6 +401,7 @@ public final class DefaultRaftAdmin implements RaftAdmin {
         .startWith(DataDirectory.CATALOG_GROUP)
         .collectList()
         .flatMap(groups -> results.doOnNext(found -> requireReset(groups, found)))
+        .onErrorStop()
         .then();
   }
 
@@ -554,8 +564,11 @@ public final class DefaultRaftAdmin implements RaftAdmin {
   private Flux<AdminEvent> events(AdminRequest.Builder request) {
     AdminRequest task = request.build();
     return Flux.defer(
-        () ->
-            local != null ? local.tasks().apply(addressed(task)) : calls.run(url, addressed(task)));
+            () ->
+                local != null
+                    ? local.tasks().apply(addressed(task))
+                    : calls.run(url, addressed(task)))
+        .onErrorStop();
   }
 
   private static Placement toPlacement(Places places) {

@@ -28,7 +28,11 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
-/** Converts between an application's values and exceptions, and requests and responses. */
+/**
+ * Converts between an application's values and exceptions, and requests and responses. Each
+ * publisher ends with {@code onErrorStop}, or a caller's {@code onErrorContinue} would turn a
+ * failure into an empty result.
+ */
 public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends @Nullable Object>
     implements RaftGroup<C, R, Q, V> {
 
@@ -80,17 +84,24 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
   private Mono<R> command(String requestId, C command) {
     Objects.requireNonNull(command, "command");
     return singleResponse(exchange(Kind.COMMAND, codecs.commands(), command, "", requestId))
-        .mapNotNull(response -> decode(codecs.results(), response, true));
+        .mapNotNull(response -> decode(codecs.results(), response, true))
+        .onErrorStop();
   }
 
   @Override
   public Flux<R> proposeAll(Publisher<? extends C> commands) {
+    Flux<C> producer = Flux.from(Objects.requireNonNull(commands, "commands"));
+    // The producer's operators are the caller's own, so they keep the caller's error mode.
+    return Flux.deferContextual(caller -> exchangeAll(producer.contextWrite(caller)));
+  }
+
+  private Flux<R> exchangeAll(Flux<C> commands) {
     Flux<GroupRequest> requests =
-        Flux.<C>from(Objects.requireNonNull(commands, "commands"))
-            .map(command -> request(Kind.COMMAND, codecs.commands(), command, "", ""));
+        commands.map(command -> request(Kind.COMMAND, codecs.commands(), command, "", ""));
     return streams
         .exchangeAll(requests, results)
-        .mapNotNull(response -> decode(codecs.results(), response, true));
+        .mapNotNull(response -> decode(codecs.results(), response, true))
+        .onErrorStop();
   }
 
   @Override
@@ -103,7 +114,8 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
         };
     Objects.requireNonNull(query, "query");
     return singleResponse(exchange(Kind.QUERY, codecs.queries(), query, name, ""))
-        .mapNotNull(response -> decode(codecs.values(), response, false));
+        .mapNotNull(response -> decode(codecs.values(), response, false))
+        .onErrorStop();
   }
 
   // For a constant, such as a refusal, publishOn relies on the scheduler to cancel its task. A
@@ -123,7 +135,8 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
         .onBackpressureLatest()
         // Each replica starts with the present value, which the subscriber may have already.
         .distinctUntilChanged(response -> response.isOk() ? response.body() : response)
-        .mapNotNull(response -> decode(codecs.values(), response, false));
+        .mapNotNull(response -> decode(codecs.values(), response, false))
+        .onErrorStop();
   }
 
   private <T> Flux<GroupResponse> exchange(

@@ -140,7 +140,10 @@ final class HostOperations {
               Arguments.atLeast(0, "group", group);
               return host.running.isDraining()
                   ? Mono.error(host.notRunning())
-                  : operation.get().publishOn(config.scheduler(Environment.Pool.RESULTS, group));
+                  : operation
+                      .get()
+                      .onErrorStop()
+                      .publishOn(config.scheduler(Environment.Pool.RESULTS, group));
             }),
         config.environment());
   }

@@ -103,6 +103,8 @@ public final class AppliedFeed<C, R extends @Nullable Object> {
                           each.time(),
                           each.command().map(decode),
                           null))
+              // The subscriber's onErrorContinue would leave gaps in the feed.
+              .onErrorStop()
               .doFinally(signal -> cursors.remove(next));
         });
   }

@@ -90,6 +90,8 @@ public final class BackupTask {
             task ->
                 events.doOnNext(task::accept).then(Mono.fromCallable(() -> task.finish(readBack))),
             BackupTask::discard)
+        // The caller's onErrorContinue would skip a write that has failed.
+        .onErrorStop()
         .onErrorMap(UncheckedIOException.class, e -> Objects.requireNonNull(e.getCause()))
         .onErrorMap(
             IOException.class,

@@ -207,7 +207,8 @@ public final class MembershipService implements Membership {
   /** Signals on the results thread, where Reactor restores the subscriber's context. */
   private <T> Mono<T> toCaller(Mono<T> result) {
     return IsolatedSubscriber.protect(
-        result.publishOn(node.scheduler(Environment.Pool.RESULTS)), node.settings().environment());
+        result.onErrorStop().publishOn(node.scheduler(Environment.Pool.RESULTS)),
+        node.settings().environment());
   }
 
   /** Returns the leader's view, or else this member's. */
