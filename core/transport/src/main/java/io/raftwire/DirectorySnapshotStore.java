@@ -202,7 +202,8 @@ public final class DirectorySnapshotStore implements SnapshotStore {
   @Override
   public Mono<Long> save(Message snapshot, Flux<ByteBuf> body) {
     SnapshotMetadata metadata = snapshot.getSnapshot().getMetadata();
-    return Mono.create(saved -> new Download(metadata, saved).start(body));
+    // The caller's onErrorContinue would leave gaps in the body.
+    return Mono.create(saved -> new Download(metadata, saved).start(body.onErrorStop()));
   }
 
   /** Writes one body to a temporary file, and renames that. */

@@ -103,7 +103,15 @@ public final class RaftBinding implements Disposable {
   @CheckReturnValue
   public Mono<Void> send(Publisher<Message> messages) {
     Objects.requireNonNull(messages, "messages");
-    return Flux.from(messages).takeUntilOther(disposed.asMono()).doOnNext(this::offer).then();
+    // In doOnNext, the caller's onErrorContinue would skip a message whose offer has failed.
+    return Flux.from(messages)
+        .takeUntilOther(disposed.asMono())
+        .all(
+            message -> {
+              offer(message);
+              return true;
+            })
+        .then();
   }
 
   /** Routes one message at once, as {@link #send(Publisher)} does. */

@@ -139,7 +139,7 @@ public interface RaftTransport {
    *     transport does not subscribe if it cannot reach the peer, so allocate buffers only on
    *     subscription. It subscribes and requests on a worker. After an abort, it cancels the body
    *     with its next buffer, or after a fifth of the link timeout, so a single {@code publishOn}
-   *     leaks no buffer.
+   *     leaks no buffer. An {@code onErrorContinue} on the result does not reach it.
    * @return completes when the peer has saved the body and accepted the message. Fails with {@link
    *     LinkException} (an error of the body is its cause), {@link UnknownPeerException}, {@link
    *     TransportStoppedException}, or {@link IllegalArgumentException} for another message type.

@@ -378,6 +378,7 @@ public final class MemoryNetwork implements TransportFactory {
                 .context
                 .snapshotReceiver()
                 .receive(context.hostId(), snapshot, Flux.from(body))
+                .onErrorStop()
                 .onErrorMap(
                     cause ->
                         new LinkException(
@@ -553,6 +554,7 @@ public final class MemoryNetwork implements TransportFactory {
                 .snapshotStore()
                 .save(sent, Flux.from(body))
                 .doOnNext(bytes -> peer.receive(copy(sent), this))
+                .onErrorStop()
                 .then();
           });
     }

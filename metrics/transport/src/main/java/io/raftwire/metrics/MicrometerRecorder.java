@@ -81,6 +81,7 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
     this.report =
         Mono.fromSupplier(() -> member)
             .map(reports::report)
+            .onErrorStop()
             .subscribeOn(TransportThreads.WORKERS)
             .cache(REPORT_LIFETIME, TransportThreads.TIMER);
     this.names = builder.names;

@@ -98,11 +98,11 @@ public final class TransportLifecycle {
 
   // What the application does next would otherwise run on an event loop.
   public Mono<Void> start() {
-    return start.publishOn(TransportThreads.WORKERS);
+    return start.onErrorStop().publishOn(TransportThreads.WORKERS);
   }
 
   public Mono<Void> stop() {
-    return stop.publishOn(TransportThreads.WORKERS);
+    return stop.onErrorStop().publishOn(TransportThreads.WORKERS);
   }
 
   private Mono<Void> startOnce() {

@@ -51,6 +51,7 @@ public final class ControlClient {
             cause ->
                 new RaftwireException(
                     "control request to " + url + " failed: " + Failures.text(cause), cause))
+        .onErrorStop()
         .contextWrite(LateSignals.context());
   }
 

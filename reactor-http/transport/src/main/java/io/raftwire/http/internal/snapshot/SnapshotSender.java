@@ -186,6 +186,8 @@ public final class SnapshotSender {
           .doOnSuccess(ignored -> succeeded())
           .onErrorMap(cause -> failed(Failures.of(CHANNEL, "post", cause)))
           .doFinally(this::cancelled)
+          // The caller's onErrorContinue would leave gaps in the body.
+          .onErrorStop()
           .contextWrite(LateSignals.context());
     }
 
