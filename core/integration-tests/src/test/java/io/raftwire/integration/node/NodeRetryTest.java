@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
@@ -40,45 +39,10 @@ import reactor.test.StepVerifier;
 import reactor.test.publisher.TestPublisher;
 import reactor.util.retry.Retry;
 
-/** Resubscription, cancellation and {@code proposeAll}. */
+/** {@code proposeAll}, and the resubscriptions that the simulation's ProposeContract omits. */
 class NodeRetryTest extends ClusterFixture {
 
   private final AtomicLong clock = new AtomicLong();
-
-  @Test
-  void timeoutAndRetryApplyOnce() {
-    cluster.start(1);
-    cluster.stateMachine(1).beforeApply = gate::await;
-    AtomicInteger timeouts = new AtomicInteger();
-    CompletableFuture<Long> result =
-        node(1)
-            .propose(1L)
-            .timeout(Duration.ofMillis(5))
-            .doOnError(e -> timeouts.incrementAndGet())
-            .retry()
-            .toFuture();
-    await(() -> timeouts.get() > 3);
-
-    gate.countDown();
-
-    assertThat(result.join()).isEqualTo(1);
-    assertThat(read(1)).isEqualTo(1);
-  }
-
-  @Test
-  void aResultThatArrivesAfterTheCancellationIsKept() {
-    cluster.start(1);
-    cluster.stateMachine(1).beforeApply = gate::await;
-    Mono<Long> proposal = node(1).propose(1L);
-    proposal.subscribe().dispose();
-    gate.countDown();
-    await(() -> read(1) == 1);
-    increment(1, 100);
-
-    assertThat(get(proposal)).isEqualTo(1);
-    assertThat(get(proposal)).isEqualTo(1);
-    assertThat(read(1)).isEqualTo(101);
-  }
 
   @Test
   void aCancellationThatCrossesTheResultKeepsIt() {
@@ -106,20 +70,6 @@ class NodeRetryTest extends ClusterFixture {
 
     cluster.stop(1);
     assertThat(get(proposal)).isEqualTo(1);
-  }
-
-  @Test
-  void operatorsAfterTheProposalDoNotRepeatIt() {
-    cluster.start(1);
-    Flux<Long> rows = Flux.interval(Duration.ofMillis(1)).onBackpressureDrop();
-
-    assertThat(get(node(1).propose(1L).flatMapMany(sum -> rows).next().repeat(99).count()))
-        .isEqualTo(100);
-    assertThat(read(1)).isEqualTo(1);
-
-    Mono<Long> slow = Mono.<Long>never().timeout(Duration.ofMillis(1));
-    assertFails(node(1).propose(1L).then(slow).retry(2)).isInstanceOf(TimeoutException.class);
-    assertThat(read(1)).isEqualTo(2);
   }
 
   @Test
