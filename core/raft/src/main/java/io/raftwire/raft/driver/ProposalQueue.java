@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import reactor.core.publisher.MonoSink;
 
 /**
@@ -23,13 +24,15 @@ final class ProposalQueue {
 
   private final RawNode node;
   private final long maxBatchBytes;
+  private final BooleanSupplier mayChangeMembers;
   private final Map<Proposal<Void>, ByteString> commands = new LinkedHashMap<>();
   // The configuration changes of this member, which have no sender, and forwarded proposals.
   private final Map<Proposal<Void>, Message> messages = new LinkedHashMap<>();
   private final DuplicateFilter appended = new DuplicateFilter();
   private boolean hasCommands;
 
-  ProposalQueue(RawNode node, long maxBatchBytes) {
+  ProposalQueue(RawNode node, long maxBatchBytes, BooleanSupplier mayChangeMembers) {
+    this.mayChangeMembers = mayChangeMembers;
     this.node = node;
     this.maxBatchBytes = maxBatchBytes;
   }
@@ -127,6 +130,9 @@ final class ProposalQueue {
         } catch (IllegalArgumentException e) {
           proposal.refuse(e);
           return true;
+        }
+        if (!mayChangeMembers.getAsBoolean()) {
+          return false;
         }
       }
     }

@@ -92,6 +92,7 @@ public final class DataDirectory {
   public static DataDirectory open(Path directory, int segmentBytes, long cacheBytes)
       throws IOException {
     checkSizes(segmentBytes, cacheBytes);
+    DurableFiles.checkDataDirectoryName(directory);
     DurableFiles.createDirectories(directory);
     return open(directory, LockFile.acquire(directory), segmentBytes, cacheBytes);
   }
@@ -107,6 +108,10 @@ public final class DataDirectory {
       checkSizes(segmentBytes, cacheBytes);
       finishSettingAside(directory);
       IdentityFile identityFile = new IdentityFile(directory);
+      // A DiskStorage has migrated its directory by now. The recovery would do so for any caller.
+      if (identityFile.needsMigration()) {
+        throw belongsToDiskStorage(directory);
+      }
       if (identityFile.owner() == null) {
         requireNoSnapshots(directory.resolve(SNAPSHOTS), identityFile.path());
       }
@@ -124,6 +129,12 @@ public final class DataDirectory {
       DurableFiles.closeAfter(e, lock);
       throw e;
     }
+  }
+
+  /** Returns the error for a {@code DiskStorage}'s directory that is given to another program. */
+  public static IOException belongsToDiskStorage(Path directory) {
+    return new IOException(
+        directory + " belongs to a DiskStorage (expected: the directory of a node or host)");
   }
 
   /**
