@@ -220,11 +220,6 @@ final class DriverLoop {
     restores.release(node);
     dispatchAll();
     leadership.update(canServe());
-    if (recovery.hasCaughtUp(state, commits.applied())) {
-      log.info("{}: has caught up, and completes quorums from now on", id());
-      saveRecovery(recovery.finish());
-    }
-    recovery.askWitnesses(state, commits.applied(), members).forEach(this::send);
     // The algorithm would discard the response of a leader that it does not know as a member yet.
     if (members.contains(leadership.leader())) {
       reads.send(node);
@@ -232,7 +227,12 @@ final class DriverLoop {
     do {
       dispatchAll();
     } while (admitProposals());
-    reads.complete(commits.applied());
+    // Applications take a completed read for the sign that a new member can stand in for another.
+    if (recovery.isUnsure()) {
+      recover();
+    } else {
+      reads.complete(commits.applied());
+    }
     if (stages.save().isReady() && !writes.isEmpty()) {
       if (writes.mustSync()) {
         stages.save().start(writes.take());
@@ -244,6 +244,15 @@ final class DriverLoop {
       stages.apply().runBetweenCalls(queries::run);
     } else if (stages.apply().isReady() && !commits.isEmpty()) {
       stages.apply().start(commits.take());
+    }
+  }
+
+  private void recover() {
+    long applied = commits.applied();
+    recovery.askWitnesses(members).forEach(this::send);
+    if (recovery.hasCaughtUp(state, applied, reads.isAnyApplied(applied))) {
+      log.info("{}: has caught up, and completes quorums from now on", id());
+      saveRecovery(recovery.finish());
     }
   }
 

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.driver;
 
+import static java.util.Objects.requireNonNull;
+
 import io.raftwire.raft.RawNode;
 import io.raftwire.raft.ReadState;
 import io.raftwire.raft.internal.rules.ReadAttempts;
@@ -24,6 +26,10 @@ final class PendingReads {
 
     Batch(long attempt) {
       this.attempt = attempt;
+    }
+
+    boolean isApplied(long applied) {
+      return index != null && Long.compareUnsigned(index, applied) <= 0;
     }
   }
 
@@ -65,11 +71,16 @@ final class PendingReads {
     }
   }
 
+  /** Returns whether {@link #complete} would complete a read. */
+  boolean isAnyApplied(long applied) {
+    return batches.stream().anyMatch(batch -> batch.isApplied(applied));
+  }
+
   /** Completes the reads whose index is applied. */
   void complete(long applied) {
     for (Batch batch : batches) {
-      Long index = batch.index;
-      if (index != null && Long.compareUnsigned(index, applied) <= 0) {
+      if (batch.isApplied(applied)) {
+        long index = requireNonNull(batch.index);
         batch.actions.values().forEach(action -> action.accept(index));
         batch.actions.clear();
       }

@@ -83,10 +83,11 @@ import reactor.core.scheduler.Scheduler;
  * while enough other voters run.
  *
  * <p><b>Threads.</b> All methods may be called from any thread, and none blocks. Each {@code Mono}
- * is cold, so each subscription is one request. The algorithm, the save stage and the apply stage
- * each have a daemon thread, and the stages may block theirs. The results of requests arrive on a
- * fourth thread, where a subscriber that blocks delays the other results. The stages terminate on a
- * fifth, so their subscribers may wait for {@link #stop}.
+ * is cold. Each subscription is one request, except that all those of {@link #propose} share one.
+ * The algorithm, the save stage and the apply stage each have a daemon thread, and the stages may
+ * block theirs. The results of requests arrive on a fourth thread, where a subscriber that blocks
+ * delays the other results. The stages terminate on a fifth, so their subscribers may wait for
+ * {@link #stop}.
  *
  * <p><b>Slow stages.</b> A slow stage delays no heartbeat. A call <i>hangs</i> once it has taken
  * four election timeouts more than twice the previous call, or up to twelve for a large batch. The
@@ -331,9 +332,11 @@ public final class RaftDriver implements Raft {
               closed = finished.asMono();
               return this;
             }),
-        unused -> opened.then(transport.start()).doOnError(this::reportError).then(stages),
+        unused ->
+            opened.then(transport.start()).onErrorStop().doOnError(this::reportError).then(stages),
         unused ->
             Flux.concatDelayError(stop(), idle.asMono(), transport.stop(), released)
+                .onErrorStop()
                 .doOnTerminate(finished::tryEmitEmpty));
   }
 
@@ -525,7 +528,8 @@ public final class RaftDriver implements Raft {
 
   /**
    * Proposes a configuration change (thesis, chapter 4); see {@link ClusterChanges}. It waits until
-   * the leader has applied the previous one.
+   * the leader has applied the previous one, and until a quorum of the present voters responds.
+   * Each subscription proposes it again, so a {@code retry} repeats a change that was lost.
    *
    * @return as {@link #propose}. The change has succeeded when {@link #members} shows it. Fails
    *     with an {@link IllegalArgumentException} if the members that this one knows do not allow
@@ -544,8 +548,12 @@ public final class RaftDriver implements Raft {
 
   private Mono<Void> proposeChange(Entry change) {
     Message message = Message.newBuilder().setType(MessageType.MsgProp).addEntries(change).build();
-    return enqueue(
-        results, message.getSerializedSize(), proposal -> loop.proposals.add(proposal, message));
+    return Mono.defer(
+        () ->
+            enqueue(
+                results,
+                message.getSerializedSize(),
+                proposal -> loop.proposals.add(proposal, message)));
   }
 
   private Mono<Void> enqueue(Executor signals, long bytes, Consumer<Proposal<Void>> add) {

@@ -16,8 +16,11 @@ import io.raftwire.raft.RawNode;
 import io.raftwire.raftpb.HardState;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,17 +57,20 @@ final class Recovery {
   private boolean knowsOfLeader;
   private long blockedTicks;
 
-  // The latest leader with its term, and its commit index after this member's start.
+  // The latest leader with its term, and the commit index in its first append.
   private long leader;
   private long term;
-  private long target;
-  private Witnesses witnesses;
-  private boolean askedInTick;
+  private long firstCommit;
+
+  private final Witnesses witnesses;
+  private final Map<Long, Long> witnessCommits = new HashMap<>();
+  private final Set<Long> askedInTick = new HashSet<>();
 
   Recovery(RawNode node, RaftConfig config, HardState stored) {
     this.node = node;
     this.config = config;
     witnesses = new Witnesses(node);
+    witnesses.add(config.id(), false);
     unsure = stored.getVote() == UNKNOWN_VOTE || (stored.getTerm() == 0 && node.lastIndex() == 0);
     founder = stored.getTerm() <= FOUNDING_TERM || stored.getVote() == config.id();
   }
@@ -104,17 +110,15 @@ final class Recovery {
     if (fromLeader && term != current) {
       leader = message.getFrom();
       term = current;
-      target = 0;
-      witnesses = new Witnesses(node);
-      witnesses.add(config.id(), false);
+      firstCommit = 0;
     }
     if (type == MsgVote && !knowsOfLeader && node.status().vote() == message.getFrom()) {
       unsure = false;
-    } else if (type == MsgApp && fromLeader && target == 0) {
-      target = message.getCommit(); // Go's leader does not report it as a witness.
+    } else if (type == MsgApp && fromLeader && firstCommit == 0) {
+      firstCommit = message.getCommit(); // Go's leader does not report it as a witness.
     } else if (type == MsgPreVoteResp && message.getReject() && message.getTerm() <= current) {
       witnesses.add(message.getFrom(), message.getContext().isEmpty());
-      target = message.getFrom() == leader ? Math.max(target, message.getCommit()) : target;
+      witnessCommits.put(message.getFrom(), message.getCommit());
     }
   }
 
@@ -156,18 +160,25 @@ final class Recovery {
     return sent.build();
   }
 
-  /** Returns whether this member can now become sure. Its members are those as of the index. */
-  boolean hasCaughtUp(HardState state, long applied) {
-    return isCurrent(state, applied) && witnesses.includes(leader) && witnesses.meetEveryQuorum();
+  /**
+   * Returns whether this member can now become sure.
+   *
+   * @param hasRead whether it has applied a read index, which a quorum of sure members has
+   *     confirmed
+   */
+  boolean hasCaughtUp(HardState state, long applied, boolean hasRead) {
+    return isCurrent(state, applied)
+        && (hasRead || (witnesses.includes(leader) && witnesses.meetEveryQuorum()));
   }
 
+  // Only then does this member know the voters that the leader had after this member's start.
   private boolean isCurrent(HardState state, long applied) {
     return unsure
         && !recovered
         && term == state.getTerm()
         && term == lastTerm()
         && term > FOUNDING_TERM
-        && applied >= target;
+        && applied >= Math.max(firstCommit, witnessCommits.getOrDefault(leader, 0L));
   }
 
   /** Ends the doubt with the next write. Returns what to run once that is durable. */
@@ -187,28 +198,27 @@ final class Recovery {
    * Returns the requests for the terms of the missing witnesses. Each is an outdated pre-vote,
    * which Go's members also reject with their term. A later term deposes this member's leader.
    */
-  List<Message> askWitnesses(HardState state, long applied, ClusterMembers members) {
-    if (askedInTick || !isCurrent(state, applied)) {
+  List<Message> askWitnesses(ClusterMembers members) {
+    if (node.leader() == 0) {
       return List.of();
     }
-    askedInTick = true;
     Message.Builder request =
         Message.newBuilder()
             .setType(MsgPreVote)
             .setFrom(config.id())
             .setTerm(FOUNDING_TERM)
             .setIndex(node.lastIndex())
-            .setLogTerm(term);
-    return Stream.concat(Stream.of(leader), members.voters().stream().map(MemberId::value))
-        .distinct()
-        .filter(id -> id != config.id() && !witnesses.includes(id))
+            .setLogTerm(lastTerm());
+    return members.voters().stream()
+        .map(MemberId::value)
+        .filter(id -> id != config.id() && !witnesses.includes(id) && askedInTick.add(id))
         .map(id -> request.setTo(id).build())
         .toList();
   }
 
   /** Warns once if this member waits for others, and not merely for entries. */
   void tick(HardState state, long applied, boolean hasLeader) {
-    askedInTick = false;
+    askedInTick.clear();
     boolean blocked = hasLeader ? isCurrent(state, applied) : knowsOfLeader && !mayLead();
     blockedTicks = blocked ? blockedTicks + 1 : 0;
     if (blockedTicks == (long) TIMEOUTS_BEFORE_WARNING * config.electionTicks()) {

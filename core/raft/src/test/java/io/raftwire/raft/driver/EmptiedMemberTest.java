@@ -196,6 +196,21 @@ class EmptiedMemberTest {
   }
 
   @Test
+  void aReadCompletesOnlyOnceTheMemberCanStandInForAnother() {
+    Member late = cluster.get(3);
+    late.partitioned = true;
+    Member leader = cluster.elect(3);
+    cluster.lost = message -> message.getFrom() == 3 && message.getTo() == 2;
+    late.partitioned = false;
+    late.beforeSave = late.delay(50);
+    late.raft.readIndex().subscribe(index -> leader.partitioned = true);
+    cluster.pass(1_000);
+    assertThat(leader.partitioned).isTrue();
+    cluster.lost = message -> false;
+    assertCommits(late, 1);
+  }
+
+  @Test
   void aSingleVoterGrowsWithMembersThatStartLate() {
     Member first = cluster.elect(1);
     first.raft.proposeConfChange(ClusterChanges.addVoter(MemberId.of(2), url(2))).subscribe();

@@ -72,13 +72,22 @@ class RaftDriverTest {
     withdrawn.repeat(2).blockLast();
     cluster.pass(200);
     assertAllCount(2);
+  }
 
-    long before = cluster.get(1).storage.lastIndex();
+  @Test
+  void aRetryRepeatsAChangeThatWasLost() {
+    Member leader = cluster.elect(3);
     MemberId learner = MemberId.of(4);
-    raft.proposeConfChange(ClusterChanges.addLearner(learner, VirtualCluster.url(4)))
-        .repeat(2)
-        .blockLast();
-    assertThat(cluster.get(1).storage.lastIndex()).isEqualTo(before + 1);
+    Mono<Void> change =
+        cluster
+            .get(2)
+            .raft
+            .proposeConfChange(ClusterChanges.addLearner(learner, VirtualCluster.url(4)));
+    cluster.lost = message -> message.getType() == MessageType.MsgProp;
+    change.block();
+    cluster.lost = message -> false;
+    change.block();
+    assertThat(leader.members().learners()).containsExactly(learner);
   }
 
   @ParameterizedTest

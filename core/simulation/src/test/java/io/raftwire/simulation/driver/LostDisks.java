@@ -143,7 +143,7 @@ final class LostDisks {
     long intact =
         voters.stream()
             .map(id -> cluster.processes.get(MemberId.of(id)))
-            .filter(member -> !member.equals(victim) && member.disk.isSure())
+            .filter(member -> !member.equals(victim) && !member.removed && member.disk.isSure())
             .filter(member -> cluster.founding.canReplace(member, victim))
             .count();
     return 2 * intact > voters.size();

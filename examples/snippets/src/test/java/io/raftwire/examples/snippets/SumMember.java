@@ -143,7 +143,7 @@ record SumMember(
                 work -> commands.in(work).forEach(one -> one.complete(sum.incrementAndGet()))));
     var running = raft.run(transport, stages).toFuture();
     Mono<Boolean> announce =
-        Mono.defer(() -> raft.proposeConfChange(ClusterChanges.update(id, urls)))
+        raft.proposeConfChange(ClusterChanges.update(id, urls))
             .then(raft.members().any(members -> members.urls(id).equals(Optional.of(urls))))
             .timeout(Duration.ofSeconds(5))
             .retryWhen(Retry.indefinitely().filter(TimeoutException.class::isInstance));

@@ -140,7 +140,7 @@ class ComposedServiceTest {
     }
 
     void change(ConfChange change, Predicate<ClusterMembers> done) {
-      call(Mono.defer(() -> raft.proposeConfChange(change)).then(raft.members().any(done)));
+      call(raft.proposeConfChange(change).then(raft.members().any(done)));
     }
 
     /** Compacts the whole log, once the members that are down no longer count as responding. */
