@@ -216,7 +216,7 @@ public final class RaftFiles {
       }
     }
     BackupInfo snapshots = BackupInfo.verify(backup);
-    DurableFiles.createDirectories(directory);
+    DurableFiles.createDataDirectory(directory);
     LockFile lock = LockFile.acquire(directory);
     try (lock) {
       WriteAheadLog log = openReader(directory).log();

@@ -183,6 +183,11 @@ class RaftFilesTest {
   void aRestoreCopiesASmallBackupIntoAnExistingDirectory() throws Exception {
     Path backup = backup();
 
+    Path mistyped = Path.of(directory + " ");
+    assertThatIOException()
+        .isThrownBy(() -> RaftFiles.restore(backup, mistyped))
+        .withMessageContaining("white space");
+    assertThat(mistyped).doesNotExist();
     RaftFiles.restore(backup, directory);
     Files.delete(backup);
 

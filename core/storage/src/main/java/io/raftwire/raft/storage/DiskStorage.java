@@ -194,8 +194,7 @@ public final class DiskStorage implements FileBackedStorage, ManagedStorage {
   }
 
   private LockFile lockAndMigrate() throws IOException {
-    DurableFiles.checkDataDirectoryName(path);
-    DurableFiles.createDirectories(path);
+    DurableFiles.createDataDirectory(path);
     LockFile held = LockFile.acquire(path);
     try {
       new IdentityFile(path).migrate();

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DirectoryNameTest {
 
   @ParameterizedTest
-  @ValueSource(strings = {"volume ", " volume", "volume\r", "volume /raft"})
+  @ValueSource(strings = {"volume ", " volume", "volume\r", "volume /raft", "\"volume\""})
   void aNewDirectoryIsRefused(String name, @TempDir Path root) {
     assertThatThrownBy(() -> openAndClose(root.resolve(name)))
         .hasMessageContainingAll(name, "white space");

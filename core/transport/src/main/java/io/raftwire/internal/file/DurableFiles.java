@@ -31,6 +31,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,24 +48,32 @@ public final class DurableFiles {
   private static final int MAX_TRANSFER_BYTES = 2 << 20;
   private static final int PAGE_BYTES = 4 << 10;
 
+  private static final Pattern MISTYPED = Pattern.compile("^[\\s\\h\\uFEFF\"]|[\\s\\h\"]\\z");
+
   private DurableFiles() {}
 
   /**
-   * Refuses a new data directory that has white space around a name in its path. That usually comes
-   * from a configuration file, and the member would start empty beside its volume. A directory of
-   * such a name that already has files is accepted.
+   * Refuses a new data directory that has white space or quotes around a name in its path. That
+   * usually comes from a configuration file, and the member would start empty beside its volume. A
+   * directory of such a name that already has files is accepted.
    */
   public static void checkDataDirectoryName(Path directory) throws IOException {
     for (Path path = directory;
         path != null && path.getFileName() != null;
         path = path.getParent()) {
-      String name = name(path);
-      if (!name.equals(name.strip()) && (!Files.isDirectory(path) || list(path).isEmpty())) {
+      if (MISTYPED.matcher(name(path)).find()
+          && (!Files.isDirectory(path) || list(path).isEmpty())) {
         throw new IOException(
-            "directory: \"%s\" (expected: no white space at the start or the end of a name)"
+            "directory: \"%s\" (expected: no white space or quotes at the start or the end of a name)"
                 .formatted(directory));
       }
     }
+  }
+
+  /** Like {@link #createDirectories}, after {@link #checkDataDirectoryName}. */
+  public static void createDataDirectory(Path directory) throws IOException {
+    checkDataDirectoryName(directory);
+    createDirectories(directory);
   }
 
   /** Creates a directory and its parents where they are missing. It is durable on return. */

@@ -92,8 +92,7 @@ public final class DataDirectory {
   public static DataDirectory open(Path directory, int segmentBytes, long cacheBytes)
       throws IOException {
     checkSizes(segmentBytes, cacheBytes);
-    DurableFiles.checkDataDirectoryName(directory);
-    DurableFiles.createDirectories(directory);
+    DurableFiles.createDataDirectory(directory);
     return open(directory, LockFile.acquire(directory), segmentBytes, cacheBytes);
   }
 

@@ -14,10 +14,13 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +41,10 @@ final class HolderFile implements Closeable {
   static final Pattern NAME = Pattern.compile("raft\\.[0-9a-f]{16}\\.lock");
 
   // The JDK reports the errno only in a message: "error=26, ..." or, in JDK 25, "error: 26 (...)".
-  private static final Pattern ETXTBSY = Pattern.compile("error(=|: )26\\b");
+  private static final Pattern ERRNO = Pattern.compile("error(?:=|: )(\\d{1,3})\\b");
+  private static final int EPERM = 1;
+  private static final int EACCES = 13;
+  private static final int ETXTBSY = 26;
 
   private final Path directory;
   private final Path file;
@@ -59,6 +65,7 @@ final class HolderFile implements Closeable {
    * the outcome.
    *
    * @return false if another process holds the directory
+   * @throws IOException if another user's process may hold it
    */
   boolean tryHold() throws IOException {
     try {
@@ -69,27 +76,61 @@ final class HolderFile implements Closeable {
     }
     for (Path other : DurableFiles.list(directory)) {
       if (NAME.matcher(DurableFiles.name(other)).matches() && !other.equals(file)) {
-        if (isHeld(other)) {
+        int error = tryToExecute(other);
+        if (error == ETXTBSY) {
           return false;
+        } else if (error == EPERM) {
+          throw new IOException(
+              "%s may be in use by a process of another user (expected: the same user; if no such process runs, delete %s)"
+                  .formatted(directory, other));
+        } else if (error == EACCES) {
+          Files.deleteIfExists(other);
         }
-        Files.deleteIfExists(other);
       }
     }
     return true;
   }
 
-  private boolean isHeld(Path other) {
+  /**
+   * Returns {@link #ETXTBSY} if a file is held, {@link #EACCES} if it is stale, and {@link #EPERM}
+   * if it is another user's. Any other value means that this system cannot test it.
+   */
+  private int tryToExecute(Path other) {
     try (InputStream in = Files.newInputStream(other, NOFOLLOW_LINKS)) {
-      // Any other content could be a program. The permission stays, since another process may be
-      // testing the file too.
-      if (Arrays.equals(in.readNBytes(content.length + 1), content)
-          && other.toFile().setExecutable(true)) {
-        new ProcessBuilder(other.toString()).start().destroy();
+      if (!Arrays.equals(in.readNBytes(content.length + 1), content)) {
+        return EACCES;
       }
-      return false;
+      // Another user could put a program under this name, or into a file of their own. So only the
+      // open descriptor is executed, and only for a file of this user.
+      Path self = Path.of("/proc/self").toRealPath();
+      Path opened = descriptorOf(other, self);
+      UserPrincipal owner = Files.getOwner(opened);
+      if (!owner.equals(Files.getOwner(self))) {
+        // Some volumes, such as SMB shares, show one owner for all files.
+        return owner.equals(Files.getOwner(file)) ? 0 : EPERM;
+      }
+      // The permission stays, since another process may be testing the file too.
+      if (opened.toFile().setExecutable(true)) {
+        new ProcessBuilder(opened.toString()).start().destroy();
+      }
+      return 0;
     } catch (IOException e) {
-      return ETXTBSY.matcher(String.valueOf(e.getCause())).find();
+      Matcher errno = ERRNO.matcher(String.valueOf(e.getCause()));
+      return errno.find() ? Integer.parseInt(errno.group(1)) : 0;
     }
+  }
+
+  private static Path descriptorOf(Path opened, Path process) throws IOException {
+    for (Path descriptor : DurableFiles.list(process.resolve("fd"))) {
+      try {
+        if (Files.readSymbolicLink(descriptor).equals(opened)) {
+          return descriptor;
+        }
+      } catch (NoSuchFileException e) {
+        // This descriptor was closed after the listing.
+      }
+    }
+    throw new NoSuchFileException(opened.toString());
   }
 
   @Override

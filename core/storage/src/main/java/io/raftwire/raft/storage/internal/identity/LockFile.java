@@ -68,8 +68,7 @@ public final class LockFile implements Closeable {
    * @return null if this or another process holds the lock
    */
   public static @Nullable LockFile tryAcquire(Path directory) throws IOException {
-    DurableFiles.checkDataDirectoryName(directory);
-    DurableFiles.createDirectories(directory);
+    DurableFiles.createDataDirectory(directory);
     try {
       return lock(directory);
     } catch (InUse e) {
