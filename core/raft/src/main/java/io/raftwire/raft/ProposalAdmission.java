@@ -126,7 +126,7 @@ final class ProposalAdmission {
 
   /** Releases applied bytes from the uncommitted size, and triggers auto-leave when it is due. */
   void applied(long payloadBytes) {
-    if (core.members().autoLeave() && !isConfChangePending()) {
+    if (core.members().autoLeave() && !core.defersAutoLeave() && !isConfChangePending()) {
       leaveJoint();
     }
     uncommittedBytes = Math.max(0, uncommittedBytes - payloadBytes);

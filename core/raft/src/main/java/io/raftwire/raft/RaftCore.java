@@ -47,6 +47,7 @@ final class RaftCore {
   private long vote;
   private long leader;
   private boolean mayLead;
+  private boolean defersAutoLeave;
   private BacklogPacer pacer = BacklogPacer.UNLIMITED;
   private @Nullable UnaryOperator<ByteString> stamp;
   private Entry firstLeadersEntry = Entry.getDefaultInstance();
@@ -169,6 +170,14 @@ final class RaftCore {
   /** Returns the entry with which a leader starts its term. No leader has term 1. */
   Entry firstEntry() {
     return Unsigned.less(1, log.last().term()) ? Entry.getDefaultInstance() : firstLeadersEntry;
+  }
+
+  void deferAutoLeave() {
+    defersAutoLeave = true;
+  }
+
+  boolean defersAutoLeave() {
+    return defersAutoLeave;
   }
 
   void setMayLead(boolean value) {

@@ -136,6 +136,30 @@ public final class RawNode {
   }
 
   /**
+   * Leaves it to the caller to propose the end of a joint configuration, also of an automatic one.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public void deferAutoLeave() {
+    core.deferAutoLeave();
+  }
+
+  /**
+   * Raises the term to that of the last entry. It is lower in a storage that was filled with a
+   * snapshot and no hard state, whose term a leader would then use again.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public void enterTermOfLog() {
+    long last = core.log().last().term();
+    if (Unsigned.less(core.term(), last)) {
+      core.becomeFollower(last, 0);
+    }
+  }
+
+  /**
    * Sets the entry that this member appends instead of an empty one, if it becomes the leader with
    * only the entries of {@link #bootstrap}. It must not change the members.
    *

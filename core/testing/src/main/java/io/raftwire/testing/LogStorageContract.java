@@ -345,7 +345,11 @@ public abstract class LogStorageContract<S extends LogStorage> {
   }
 
   private static HardState hardState(long term, long commit) {
-    return HardState.newBuilder().setTerm(term).setVote(term + 1).setCommit(commit).build();
+    return HardState.newBuilder()
+        .setTerm(term)
+        .setVote(term % 2 == 0 ? -1 : term + 1)
+        .setCommit(commit)
+        .build();
   }
 
   private static Snapshot snapshot(long index, long term) {
@@ -356,7 +360,8 @@ public abstract class LogStorageContract<S extends LogStorage> {
                 .setIndex(index)
                 .setTerm(term)
                 .setConfState(ConfState.newBuilder().addVoters(1).addLearners(index))
-                .setMembers("members at " + index))
+                .setMembers("members at " + index)
+                .setFoundingId(-index))
         .build();
   }
 }

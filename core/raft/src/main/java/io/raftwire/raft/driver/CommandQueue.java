@@ -40,7 +40,7 @@ final class CommandQueue<R> {
   private static final long MAX_BACKOFF_TICKS = 10;
 
   /** One call of {@link Commands#propose}. */
-  static final class Call<R> extends Proposal<R> {
+  static final class Call<R> extends SharedProposal<R> {
     private final ByteString command;
     // That of the present subscribers.
     private long deadline;

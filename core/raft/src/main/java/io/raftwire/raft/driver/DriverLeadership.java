@@ -42,18 +42,18 @@ final class DriverLeadership {
   private final RawNode node;
   private final RaftConfig config;
   private final Followers followers;
-  private final Recovery recovery;
+  private final EmptyStart emptyStart;
   private final ReplicationMonitor replication;
   private @Nullable Transfer transfer;
   private long leader;
   private long ticks;
 
-  DriverLeadership(RawNode node, RaftConfig config, Followers followers, Recovery recovery) {
+  DriverLeadership(RawNode node, RaftConfig config, Followers followers, EmptyStart emptyStart) {
     this.id = MemberId.of(config.id());
     this.node = node;
     this.config = config;
     this.followers = followers;
-    this.recovery = recovery;
+    this.emptyStart = emptyStart;
     replication = new ReplicationMonitor(id, config.electionTicks(), followers);
     elections =
         new ElectionPacer(
@@ -115,7 +115,7 @@ final class DriverLeadership {
 
   /** Decides whether this member may campaign, and continues a transfer. */
   void update(boolean able) {
-    node.setMayLead(config.mayLead() && able && !replication.isStalled() && recovery.mayLead());
+    node.setMayLead(config.mayLead() && able && !replication.isStalled() && emptyStart.mayLead());
     completeTransfer();
     if (transfer != null && isLeader() && transfer.attempts.isDue(ticks, transfer.backoff, 0)) {
       TransferAttempts.transfer(node, id, transfer.attempts.choose(transfer.successors));

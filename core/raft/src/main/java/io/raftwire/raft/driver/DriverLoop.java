@@ -63,7 +63,7 @@ final class DriverLoop {
   final PendingQueries queries = new PendingQueries();
   final Followers followers;
   final DriverLeadership leadership;
-  final FoundingId foundingId;
+  final FoundingId foundingId = new FoundingId();
 
   private final RaftConfig config;
   private final Stages stages;
@@ -74,11 +74,14 @@ final class DriverLoop {
   private final LogSize logSize = new LogSize();
   private final Restores restores;
   private final Readiness readiness;
-  private final Recovery recovery;
+  private final EmptyStart emptyStart;
   private final UnsureVotes unsureVotes;
+  private final long storedCommit;
 
   private ClusterMembers members = ClusterMembers.EMPTY;
   private HardState state;
+  // The last committed entry that this class has seen.
+  private long dispatched;
   private @Nullable CommandQueue<?> commands;
 
   DriverLoop(RawNode node, RaftConfig config, Stages stages, Executor tasks, Output output) {
@@ -89,12 +92,14 @@ final class DriverLoop {
     this.output = output;
     state = config.storage().hardState();
     proposals = new ProposalQueue(node, config.maxAppendBytes(), this::mayChangeMembers);
-    foundingId = new FoundingId(state.getCommit());
+    storedCommit = state.getCommit();
+    node.deferAutoLeave();
+    node.enterTermOfLog();
     node.setFirstLeadersEntry(FoundingId.newEntry());
-    recovery = new Recovery(node, config, state);
+    emptyStart = new EmptyStart(node, config, state);
     unsureVotes = new UnsureVotes(node, id());
     followers = new Followers(node, config, logSize);
-    leadership = new DriverLeadership(node, config, followers, recovery);
+    leadership = new DriverLeadership(node, config, followers, emptyStart);
     commits = new ApplyQueue(node, config.electionTicks(), output);
     restores = new Restores(commits::applied, output::discard);
     readiness = new Readiness(config, node.status().commit());
@@ -110,6 +115,7 @@ final class DriverLoop {
   void replay(Snapshot stored) {
     restores.start(stored);
     foundingId.restored(stored.getMetadata());
+    dispatched = stored.getMetadata().getIndex();
     members = members.restore(stored.getMetadata());
     commits.add(stored, members);
     output.publish(members);
@@ -122,7 +128,10 @@ final class DriverLoop {
    * @throws IllegalStateException if the message proves that this member's log is wrong
    */
   boolean step(Message message) {
-    if (!foundingId.admits(message, node.leader())) {
+    // After a restart, the replay has to reach the founding id first.
+    if (foundingId.isOpen()
+        ? dispatched < storedCommit
+        : !foundingId.admits(message, node.leader())) {
       return true;
     }
     readiness.received(message);
@@ -137,8 +146,12 @@ final class DriverLoop {
     if (UnsureVotes.isVoteResponse(message)) {
       leadership.elections.voteReceived(message);
     }
-    StepResult result = node.step(message);
-    String fault = LogCheck.findFault(node, state.getTerm(), state.getCommit(), message, result);
+    StepResult result = node.step(emptyStart.distrust(message));
+    String fault =
+        emptyStart.contradicts(message)
+            ? "the log has lost acknowledged entries (it contradicts the leader at index %s)"
+                .formatted(message.getIndex())
+            : LogCheck.findFault(node, state.getTerm(), state.getCommit(), message, result);
     if (fault != null) {
       throw new IllegalStateException(
           fault
@@ -151,8 +164,8 @@ final class DriverLoop {
   }
 
   private void processed(Message message) {
-    recovery.processed(message);
-    if (!recovery.mayLead()) {
+    emptyStart.processed(message);
+    if (!emptyStart.mayLead()) {
       node.setMayLead(false); // The next message of this burst may be a transfer.
     }
     if (message.getType() == MsgAppResp || message.getType() == MsgHeartbeatResp) {
@@ -193,21 +206,17 @@ final class DriverLoop {
       }
     }
     logSize.trim(config.storage().firstIndex() - 1, commits.applied());
-    // The algorithm repeats this proposal only after an apply, which an idle cluster never has.
-    if (members.isLeavingJoint() && leadership.isLeader() && !node.isConfChangePending()) {
-      node.proposeConfChange(ConfChangeV2.getDefaultInstance());
-    }
     leadership.tick(canServe(), state.getCommit());
-    recovery.tick(state, commits.applied(), leadership.hasLeader());
+    emptyStart.tick(state, dispatched, leadership.hasLeader());
   }
 
   void forceVoting() {
     log.info("{}: completes quorums from now on, by force", id());
-    saveRecovery(recovery.force());
+    saveRecovery(emptyStart.force());
   }
 
   private void saveRecovery(Runnable onSaved) {
-    writes.set(recovery.toSave(state));
+    writes.set(emptyStart.saving(state));
     writes.sync(onSaved);
   }
 
@@ -228,7 +237,7 @@ final class DriverLoop {
       dispatchAll();
     } while (admitProposals());
     // Applications take a completed read for the sign that a new member can stand in for another.
-    if (recovery.isUnsure()) {
+    if (emptyStart.isUnsure()) {
       recover();
     } else {
       reads.complete(commits.applied());
@@ -248,11 +257,10 @@ final class DriverLoop {
   }
 
   private void recover() {
-    long applied = commits.applied();
-    recovery.askWitnesses(members).forEach(this::send);
-    if (recovery.hasCaughtUp(state, applied, reads.isAnyApplied(applied))) {
+    emptyStart.askWitnesses(members).forEach(this::send);
+    if (emptyStart.hasCaughtUp(state, dispatched, reads.isAnyApplied(commits.applied()))) {
       log.info("{}: has caught up, and completes quorums from now on", id());
-      saveRecovery(recovery.finish());
+      saveRecovery(emptyStart.finish());
     }
   }
 
@@ -260,10 +268,16 @@ final class DriverLoop {
     // A member that has yet to learn the members would check a change against the wrong ones. An
     // entry after a pending change could be committed by voters that the Witnesses do not meet.
     return members.contains(leadership.leader())
-        && !isFull()
         && !node.isConfChangePending()
         && !foundingId.isOpen()
-        && (proposals.admit(members) || admitCommands());
+        && (leaveJoint() || (!isFull() && (proposals.admit(members) || admitCommands())));
+  }
+
+  private boolean leaveJoint() {
+    return members.isLeavingJoint()
+        && leadership.isLeader()
+        && mayChangeMembers()
+        && !node.proposeConfChange(ConfChangeV2.getDefaultInstance()).isDropped();
   }
 
   // While a change is pending, unsure votes do not count, so no election may need them.
@@ -307,7 +321,7 @@ final class DriverLoop {
     ClusterMembers before = members;
     state = ready.hardState() == null ? state : ready.hardState();
     if (ready.hardState() != null) {
-      writes.set(recovery.toSave(state));
+      writes.set(emptyStart.saving(state));
     }
     List<Message> afterSave = new ArrayList<>(0);
     for (Message message : ready.messages()) {
@@ -341,6 +355,7 @@ final class DriverLoop {
     }
     for (Entry entry : ready.committedEntries()) {
       foundingId.committed(entry);
+      dispatched = entry.getIndex();
       if (entry.getType() != EntryType.EntryNormal) {
         changeMembers(entry);
       }
@@ -361,7 +376,7 @@ final class DriverLoop {
   }
 
   private void send(Message original) {
-    Message message = foundingId.stamp(recovery.restrict(original, state));
+    Message message = foundingId.stamp(emptyStart.restrict(original, state));
     long to = message.getTo();
     if (to == config.id()) {
       node.stepLocal(message);
@@ -385,6 +400,7 @@ final class DriverLoop {
     long index = snapshot.getMetadata().getIndex();
     restores.start(snapshot);
     foundingId.restored(snapshot.getMetadata());
+    dispatched = index;
     logSize.truncate(index);
     ClusterMembers restored = members.restore(snapshot.getMetadata());
     members = restored;
@@ -441,7 +457,9 @@ final class DriverLoop {
   private Condition condition() {
     Condition hang = stages.findHang();
     boolean current =
-        !restores.isRestoring() && !recovery.isUnsure() && commits.appliedTerm() == state.getTerm();
+        !restores.isRestoring()
+            && !emptyStart.isUnsure()
+            && commits.appliedTerm() == state.getTerm();
     return hang != null
         ? hang
         : readiness.condition(leadership.leader(), current, commits.applied());

@@ -66,7 +66,7 @@ final class Followers implements ReplicationMonitor.Voters {
     lastResponses.put(response.getFrom(), now);
     if (response.getType() == MessageType.MsgHeartbeatResp) {
       receiveProgress.put(response.getFrom(), response.getIndex());
-      sure.put(response.getFrom(), !Recovery.isUnsure(response));
+      sure.put(response.getFrom(), !EmptyStart.isFromUnsure(response));
     } else if (response.getReject() && response.getTerm() == node.status().term()) {
       rejectHints.put(response.getFrom(), response.getRejectHint());
     }

@@ -29,13 +29,7 @@ final class FoundingId {
   // The first leader was of Go or of release 0.1.0, and has committed no id.
   private static final long NONE = 2;
 
-  private final long storedCommit;
-  private long replayed;
   private volatile long id = OPEN;
-
-  FoundingId(long storedCommit) {
-    this.storedCommit = storedCommit;
-  }
 
   /** Returns the value for a snapshot's metadata. From any thread. */
   long value() {
@@ -55,8 +49,7 @@ final class FoundingId {
 
   /** Notes the next committed entry. */
   void committed(Entry entry) {
-    replayed = entry.getIndex();
-    if (isOpen() && entry.getTerm() > Recovery.FOUNDING_TERM) {
+    if (isOpen() && entry.getTerm() > EmptyStart.FOUNDING_TERM) {
       id = entry.getType() == EntryType.EntryConfChange ? idIn(entry) : NONE;
     }
   }
@@ -72,7 +65,6 @@ final class FoundingId {
 
   /** Notes a snapshot that replaces the entries so far. */
   void restored(SnapshotMetadata snapshot) {
-    replayed = snapshot.getIndex();
     if (isOpen()) {
       long absent = snapshot.getMembers().isEmpty() ? UNKNOWN : NONE;
       id = snapshot.hasFoundingId() ? snapshot.getFoundingId() : absent;
@@ -99,7 +91,7 @@ final class FoundingId {
    */
   boolean admits(Message message, long leader) {
     if (!isKnown(id)) {
-      return !isOpen() || replayed >= storedCommit;
+      return true;
     }
     if (message.getType() == MsgApp && message.getEntriesCount() > 0) {
       return message.getFrom() == leader;

@@ -25,9 +25,9 @@ final class ProposalQueue {
   private final RawNode node;
   private final long maxBatchBytes;
   private final BooleanSupplier mayChangeMembers;
-  private final Map<Proposal<Void>, ByteString> commands = new LinkedHashMap<>();
+  private final Map<SharedProposal<Void>, ByteString> commands = new LinkedHashMap<>();
   // The configuration changes of this member, which have no sender, and forwarded proposals.
-  private final Map<Proposal<Void>, Message> messages = new LinkedHashMap<>();
+  private final Map<SharedProposal<Void>, Message> messages = new LinkedHashMap<>();
   private final DuplicateFilter appended = new DuplicateFilter();
   private boolean hasCommands;
 
@@ -42,11 +42,11 @@ final class ProposalQueue {
     hasCommands = true;
   }
 
-  void add(Proposal<Void> proposal, ByteString command) {
+  void add(SharedProposal<Void> proposal, ByteString command) {
     commands.put(proposal, command);
   }
 
-  void add(Proposal<Void> proposal, Message message) {
+  void add(SharedProposal<Void> proposal, Message message) {
     // A malformed entry terminates the driver, which must then fail this proposal too.
     messages.put(proposal, message);
     // A copy that waited here would take the capacity of the follower's new proposals.
@@ -64,7 +64,7 @@ final class ProposalQueue {
   }
 
   /** Removes a subscriber, and withdraws a proposal that has no other. */
-  void cancel(Proposal<Void> proposal, MonoSink<Void> subscriber) {
+  void cancel(SharedProposal<Void> proposal, MonoSink<Void> subscriber) {
     proposal.leave(subscriber);
     if (!proposal.isAwaited()) {
       commands.remove(proposal);
@@ -97,7 +97,7 @@ final class ProposalQueue {
     if (commands.isEmpty()) {
       return false;
     }
-    List<Proposal<Void>> proposals = new ArrayList<>();
+    List<SharedProposal<Void>> proposals = new ArrayList<>();
     List<ByteString> batch = new ArrayList<>();
     long bytes = 0;
     for (var waiting : commands.entrySet()) {
@@ -111,14 +111,14 @@ final class ProposalQueue {
     if (node.propose(batch).isDropped()) {
       return false;
     }
-    for (Proposal<Void> proposal : proposals) {
+    for (SharedProposal<Void> proposal : proposals) {
       commands.remove(proposal);
       proposal.settle(MonoSink::success);
     }
     return true;
   }
 
-  private boolean admit(Proposal<Void> proposal, Message message, ClusterMembers members) {
+  private boolean admit(SharedProposal<Void> proposal, Message message, ClusterMembers members) {
     for (Entry entry : message.getEntriesList()) {
       if (entry.getType() != EntryType.EntryNormal) {
         // The leader would silently append an empty entry instead.

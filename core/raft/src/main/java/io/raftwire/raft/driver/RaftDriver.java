@@ -426,12 +426,12 @@ public final class RaftDriver implements Raft {
 
   /**
    * Founds a cluster with these voters. Call it once per deployment, on one of them. The others
-   * start with an empty storage, and learn the members from the leader. It may be repeated, also on
-   * several members at a time or after a crash, and does nothing on a member of a cluster.
+   * start with an empty storage, and learn the members from the leader. It may be repeated, also
+   * after a crash or on another founder, and does nothing on a member of a cluster.
    *
-   * <p>Do not call it at each start. If a majority of the founders have lost their storage, it
-   * could found an empty cluster. The members of the two never exchange entries: one that meets the
-   * other cluster's leader terminates.
+   * <p>Do not call it at each start. With a majority of founders that are empty or have never
+   * reached a leader, it founds another cluster. The members of the two never exchange entries: one
+   * that meets the other cluster's leader terminates.
    *
    * @return completes when this member has saved the members, possibly before an election
    * @throws IllegalArgumentException if this member is not among the founders, if an id is 0, or if
@@ -556,8 +556,8 @@ public final class RaftDriver implements Raft {
                 proposal -> loop.proposals.add(proposal, message)));
   }
 
-  private Mono<Void> enqueue(Executor signals, long bytes, Consumer<Proposal<Void>> add) {
-    Proposal<Void> proposal = new Proposal<>(signals);
+  private Mono<Void> enqueue(Executor signals, long bytes, Consumer<SharedProposal<Void>> add) {
+    SharedProposal<Void> proposal = new SharedProposal<>(signals);
     return Mono.create(
         sink -> {
           checkSize(bytes, 0);
@@ -1043,7 +1043,8 @@ public final class RaftDriver implements Raft {
      * from those of {@link RaftConfig}: it sends at most 256 KiB in one append and 4 MiB in flight.
      *
      * @param customizer must not set {@code applied}, nor turn off {@code asyncStorageWrites} or
-     *     {@code stepDownOnRemoval}
+     *     {@code stepDownOnRemoval}. Without {@code preVote}, an emptied member that is asked to
+     *     found the cluster again completes quorums.
      */
     public Builder config(Consumer<RaftConfig.Builder> customizer) {
       this.customizer = this.customizer.andThen(customizer);

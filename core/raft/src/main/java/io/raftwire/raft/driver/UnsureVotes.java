@@ -9,13 +9,15 @@ import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.raft.RawNode;
 import io.raftwire.raftpb.Message;
+import java.util.Set;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a candidate count the votes of {@linkplain Recovery unsure} members only if its other voters
- * meet every quorum. One of those then has each committed entry, and has compared its log with the
- * candidate's.
+ * Lets a candidate count the votes of {@linkplain EmptyStart unsure} members only if its other
+ * voters meet every quorum. One of those then has each committed entry, and has compared its log
+ * with the candidate's.
  */
 final class UnsureVotes {
 
@@ -26,6 +28,7 @@ final class UnsureVotes {
 
   private final RawNode node;
   private final MemberId id;
+  private final Set<Long> unsure = new TreeSet<>();
   private Witnesses voters;
   private long term;
   private int failedElections;
@@ -64,26 +67,31 @@ final class UnsureVotes {
     if (term != response.getTerm()) {
       startElection(response.getTerm());
     }
-    voters.add(response.getFrom(), sure);
+    if (sure) {
+      voters.add(response.getFrom());
+    } else {
+      unsure.add(response.getFrom());
+    }
     if (voters.meetEveryQuorum()) {
       Message.Builder vote = Message.newBuilder().setType(MsgVoteResp).setTo(id.value());
-      voters.unsure().forEach(from -> node.step(vote.setTerm(term).setFrom(from).build()));
+      unsure.forEach(from -> node.step(vote.setTerm(term).setFrom(from).build()));
     }
   }
 
   private void startElection(long next) {
     boolean leaderless = node.termAt(node.lastIndex()).orElse(0) < term;
-    failedElections = leaderless && !voters.unsure().isEmpty() ? failedElections + 1 : 0;
+    failedElections = leaderless && !unsure.isEmpty() ? failedElections + 1 : 0;
     if (failedElections == ELECTIONS_BEFORE_WARNING) {
       log.warn(
           "{}: the votes of the members {} do not count, since those have started with an empty"
-              + " storage. Start the voters that are down. If they are lost for good, call"
-              + " forceVoting on the former",
+              + " storage. Start the voters that are down. If they are lost for good, forceVoting on"
+              + " the emptied members continues without the writes that only the lost ones had",
           id,
-          voters.unsure().stream().map(MemberId::of).toList());
+          unsure.stream().map(MemberId::of).toList());
     }
     term = next;
     voters = new Witnesses(node);
-    voters.add(id.value(), true);
+    voters.add(id.value());
+    unsure.clear();
   }
 }

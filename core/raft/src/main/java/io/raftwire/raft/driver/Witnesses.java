@@ -8,34 +8,27 @@ import io.raftwire.raftpb.ConfState;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
- * The members that have responded to a request, and whether the {@linkplain Recovery sure} ones
- * among them include a member of every quorum. Half of the voters suffice for that, so a single
- * voter can add a second one.
+ * The {@linkplain EmptyStart sure} members that have responded to a request, and whether they
+ * include a member of every quorum. Half of the voters suffice for that, so a single voter can add
+ * a second one.
  */
 final class Witnesses {
 
   private final RawNode node;
   private final Set<Long> sure = new HashSet<>();
-  private final Set<Long> unsure = new TreeSet<>();
 
   Witnesses(RawNode node) {
     this.node = node;
   }
 
-  void add(long member, boolean isSure) {
-    (isSure ? sure : unsure).add(member);
+  void add(long member) {
+    sure.add(member);
   }
 
-  /** Returns whether a member has responded as a sure one. */
   boolean includes(long member) {
     return sure.contains(member);
-  }
-
-  Set<Long> unsure() {
-    return unsure;
   }
 
   boolean meetEveryQuorum() {
@@ -49,14 +42,8 @@ final class Witnesses {
     if (knowsMembers) {
       return areHalfOf(incoming) || areHalfOf(outgoing);
     }
-    // A majority also meets each quorum of the next configuration (thesis, section 4.1). After a
-    // joint one, that has the incoming voters. If all of them respond, so does an intact majority.
-    return (areMajorityOf(incoming) && (outgoing.isEmpty() || areMajorityOf(outgoing)))
-        || (areHalfOf(outgoing) && incoming.stream().allMatch(this::hasResponded));
-  }
-
-  private boolean hasResponded(long member) {
-    return sure.contains(member) || unsure.contains(member);
+    // A majority also meets each quorum of the next configuration (thesis, section 4.1).
+    return areMajorityOf(incoming) && (outgoing.isEmpty() || areMajorityOf(outgoing));
   }
 
   private boolean areHalfOf(List<Long> voters) {

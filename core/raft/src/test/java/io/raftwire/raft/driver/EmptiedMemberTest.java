@@ -4,6 +4,7 @@ package io.raftwire.raft.driver;
 
 import static io.raftwire.raft.driver.VirtualCluster.url;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftwire.MemberId;
 import io.raftwire.raft.driver.VirtualCluster.Member;
@@ -91,8 +92,8 @@ class EmptiedMemberTest {
     assertCommits(cluster.get(2), 1);
   }
 
-  @Test
-  void aDeposedLeaderNeitherCommitsNorReadsWithAnEmptiedMember() {
+  /** Returns member 1, which still takes itself for the leader. Members 2 and 3 have one write. */
+  private Member deposeALeaderThatNeverReachedMember3() {
     cluster.get(3).partitioned = true;
     Member deposed = cluster.elect(3);
     // Like a paused leader, this one does not step down by itself.
@@ -107,7 +108,12 @@ class EmptiedMemberTest {
     cluster.get(3).partitioned = false;
     cluster.get(3).raft.forceVoting().block();
     assertCommits(cluster.get(3), 1);
+    return deposed;
+  }
 
+  @Test
+  void aDeposedLeaderNeitherCommitsNorReadsWithAnEmptiedMember() {
+    Member deposed = deposeALeaderThatNeverReachedMember3();
     cluster.get(2).partitioned = true;
     cluster.get(3).restartEmpty();
     deposed.partitioned = false;
@@ -117,6 +123,30 @@ class EmptiedMemberTest {
     assertThat(cluster.get(3).storage.lastIndex()).isEqualTo(deposed.storage.lastIndex());
     assertThat(deposed.count).isZero();
     assertThat(read).isNotDone();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 150})
+  void thePresentLeadersHeartbeatCommitsNoEntryOfADeposedOne(int saveMillis) {
+    Member deposed = deposeALeaderThatNeverReachedMember3();
+    Member present = cluster.get(2);
+    assertThat(present.leads()).isTrue();
+    present.partitioned = true;
+    Member emptied = cluster.get(3).restartEmpty();
+    deposed.partitioned = false;
+    cluster.pass(300);
+    emptied.beforeSave = emptied.delay(saveMillis);
+    deposed.write(2);
+    assertThat(emptied.status().commit()).isLessThan(present.status().commit());
+
+    cluster.lost = message -> message.getFrom() + message.getTo() == 3;
+    present.partitioned = false;
+    cluster.pass(400);
+    assertThat(emptied.count).isZero();
+    assertThat(deposed.count).isZero();
+    present.write(1);
+    assertThatThrownBy(() -> emptied.running.getNow(null))
+        .hasMessageContaining("lost acknowledged entries");
   }
 
   @ParameterizedTest
@@ -233,8 +263,7 @@ class EmptiedMemberTest {
                 ClusterChanges.addVoter(MemberId.of(3), url(3))))
         .block();
     cluster.pass(10_000);
-    cluster.get(2).start();
-    assertCommits(cluster.get(3).start(), 1);
+    assertCommits(cluster.get(2).start(), 1);
     assertThat(first.members().isJoint()).isFalse();
   }
 
@@ -245,6 +274,18 @@ class EmptiedMemberTest {
     leader.raft.proposeConfChange(ClusterChanges.addVoter(MemberId.of(4), url(4))).block();
     cluster.pass(10_000);
     assertCommits(cluster.get(4).start(), 1);
+  }
+
+  @Test
+  void aSlowApplyStageDoesNotKeepANewVoterOutOfTheQuorum() {
+    Member first = cluster.elect(1);
+    first.write(30);
+    Member second = cluster.get(2).start();
+    second.commandMillis = 100;
+    first.raft.proposeConfChange(ClusterChanges.addVoter(second.id, url(2))).block();
+    first.write(1);
+    cluster.pass(500);
+    assertThat(first.count).isEqualTo(31);
   }
 
   @Test

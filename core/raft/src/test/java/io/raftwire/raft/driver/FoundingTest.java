@@ -7,6 +7,7 @@ import static io.raftwire.raft.driver.VirtualCluster.url;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.raft.LogWrite;
 import io.raftwire.raft.MemoryStorage;
@@ -118,6 +119,25 @@ class FoundingTest {
     assertThat(old.storage.lastIndex()).isEqualTo(lastIndex);
     founder.write(1);
     assertThat(founder.count).isEqualTo(newWrites + 1);
+  }
+
+  @Test
+  void storagesThatWereFilledWithASnapshotNeedNoFounding() {
+    Snapshot.Builder seed = Snapshot.newBuilder().setData(ByteString.copyFromUtf8("0"));
+    seed.getMetadataBuilder()
+        .setIndex(1)
+        .setTerm(1)
+        .getConfStateBuilder()
+        .addAllVoters(List.of(1L, 2L, 3L));
+    for (long id = 1; id <= 3; id++) {
+      cluster.get(id).storage.save(new LogWrite(seed.build(), List.of(), null)).block();
+      cluster.get(id).start();
+    }
+    cluster.pass(3_000);
+    cluster.get(1).stop();
+    cluster.pass(5_000);
+    cluster.get(2).write(1);
+    assertThat(cluster.get(2).count).isOne();
   }
 
   @Test

@@ -79,7 +79,12 @@ final class LostDisks {
     cluster.afterUnlessHealed(
         4_990,
         () -> {
-          others(leader, victim).forEach(other -> cluster.disconnect(victim.id, other, 3_000));
+          int away = cluster.oneOf(200, 500, 3_000);
+          others(leader, victim).forEach(other -> cluster.disconnect(victim.id, other, away));
+          // These entries take the places of those that the present leader has committed.
+          for (int i = cluster.oneOf(0, 60); i > 0; i--) {
+            cluster.after(3L * i, () -> cluster.writers.write(leader, false, () -> {}));
+          }
           boolean deposed = !leader.equals(cluster.leader());
           cluster.count(Probe.EMPTIED_BESIDE_PAUSED_LEADER, empty(victim) && deposed);
         });

@@ -14,7 +14,7 @@ import reactor.core.publisher.MonoSink;
  * subscriber until it is settled, or until it is certain to have no effect. Only then does a
  * subscriber propose it again. Only the driver's tasks use this class.
  */
-class Proposal<R> {
+class SharedProposal<R> {
 
   private final Executor signals;
   private final List<MonoSink<R>> subscribers = new ArrayList<>(1);
@@ -22,7 +22,7 @@ class Proposal<R> {
   private @Nullable Consumer<MonoSink<R>> outcome;
 
   /** Creates a proposal, given what runs the code of its subscribers. */
-  Proposal(Executor signals) {
+  SharedProposal(Executor signals) {
     this.signals = signals;
   }
 

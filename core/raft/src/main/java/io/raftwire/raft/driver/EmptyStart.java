@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * no later term. Every quorum to which it belonged before its start has one of them. So no such
  * quorum has elected a later leader, and this leader has all that they have committed.
  */
-final class Recovery {
+final class EmptyStart {
 
   /** The term of the founding entries, which has no leader. */
   static final long FOUNDING_TERM = 1;
@@ -57,26 +57,26 @@ final class Recovery {
   private boolean knowsOfLeader;
   private long blockedTicks;
 
-  // The latest leader with its term, and the commit index in its first append.
+  // The latest leader with its term, and the commit indexes of its first append and last heartbeat.
   private long leader;
   private long term;
   private long firstCommit;
+  private long heartbeatCommit;
 
   private final Witnesses witnesses;
   private final Map<Long, Long> witnessCommits = new HashMap<>();
   private final Set<Long> askedInTick = new HashSet<>();
 
-  Recovery(RawNode node, RaftConfig config, HardState stored) {
+  EmptyStart(RawNode node, RaftConfig config, HardState stored) {
     this.node = node;
     this.config = config;
     witnesses = new Witnesses(node);
-    witnesses.add(config.id(), false);
     unsure = stored.getVote() == UNKNOWN_VOTE || (stored.getTerm() == 0 && node.lastIndex() == 0);
     founder = stored.getTerm() <= FOUNDING_TERM || stored.getVote() == config.id();
   }
 
   /** Returns whether a heartbeat's response is that of an unsure member. */
-  static boolean isUnsure(Message heartbeatResponse) {
+  static boolean isFromUnsure(Message heartbeatResponse) {
     return heartbeatResponse.getReject();
   }
 
@@ -96,6 +96,32 @@ final class Recovery {
     return node.termAt(node.lastIndex()).orElse(0);
   }
 
+  /**
+   * Returns what the algorithm may process in the place of a message. A heartbeat commits what its
+   * leader takes this member to have acknowledged. If that was before this member's start, the log
+   * may by now have a deposed leader's entries there.
+   */
+  Message distrust(Message message) {
+    if (!unsure || message.getType() != MsgHeartbeat || message.getTerm() == lastTerm()) {
+      return message;
+    }
+    if (message.getTerm() == term) {
+      heartbeatCommit = Math.max(heartbeatCommit, message.getCommit());
+    }
+    // The LogCheck finds a commit index after the last entry.
+    boolean inLog = message.getCommit() <= node.lastIndex();
+    return inLog ? message.toBuilder().clearCommit().build() : message;
+  }
+
+  /** Returns whether an append proves that this member has lost what its leader counts on. */
+  boolean contradicts(Message append) {
+    return unsure
+        && append.getType() == MsgApp
+        && append.getTerm() == term
+        && append.getIndex() <= heartbeatCommit
+        && node.termAt(append.getIndex()).orElse(append.getLogTerm()) != append.getLogTerm();
+  }
+
   /** Notes a message that the algorithm has processed. */
   void processed(Message message) {
     if (knowsOfLeader && !unsure) {
@@ -106,24 +132,33 @@ final class Recovery {
     boolean fromLeader =
         (type == MsgApp || type == MsgHeartbeat || type == MsgSnap) && message.getTerm() == current;
     boolean voteRequest = type == MsgVote || type == MsgPreVote;
-    knowsOfLeader |= fromLeader || (voteRequest && message.getLogTerm() > FOUNDING_TERM);
+    knowsOfLeader |=
+        (fromLeader && current > FOUNDING_TERM)
+            || (voteRequest && message.getLogTerm() > FOUNDING_TERM);
     if (fromLeader && term != current) {
       leader = message.getFrom();
       term = current;
       firstCommit = 0;
+      heartbeatCommit = 0;
     }
     if (type == MsgVote && !knowsOfLeader && node.status().vote() == message.getFrom()) {
       unsure = false;
     } else if (type == MsgApp && fromLeader && firstCommit == 0) {
       firstCommit = message.getCommit(); // Go's leader does not report it as a witness.
-    } else if (type == MsgPreVoteResp && message.getReject() && message.getTerm() <= current) {
-      witnesses.add(message.getFrom(), message.getContext().isEmpty());
+    } else if (isFromWitness(message) && message.getTerm() <= current) {
+      witnesses.add(message.getFrom());
       witnessCommits.put(message.getFrom(), message.getCommit());
     }
   }
 
-  /** Returns the hard state to save in the place of the algorithm's. */
-  HardState toSave(HardState state) {
+  private static boolean isFromWitness(Message message) {
+    return message.getType() == MsgPreVoteResp
+        && message.getReject()
+        && message.getContext().isEmpty();
+  }
+
+  /** Notes the algorithm's hard state, and returns what to save in its place. */
+  HardState saving(HardState state) {
     unsure &= state.getVote() != config.id(); // It is a candidate of the founding election.
     if (unsure && !recovered) {
       return state.toBuilder().setVote(UNKNOWN_VOTE).build();
@@ -151,7 +186,10 @@ final class Recovery {
       case MsgAppResp -> {
         // A leader counts only the replicas of its own term's entries (Raft paper, section 5.4.2).
         long entryTerm = node.termAt(message.getIndex()).orElse(message.getTerm());
-        if (!message.getReject() && entryTerm >= message.getTerm()) {
+        if (message.getTerm() < node.status().term()) {
+          sent.setIndex(
+              0); // During the write, the log and the commit index became another leader's.
+        } else if (!message.getReject() && entryTerm >= message.getTerm()) {
           sent.setIndex(Math.min(message.getIndex(), commit));
         }
       }
@@ -163,22 +201,24 @@ final class Recovery {
   /**
    * Returns whether this member can now become sure.
    *
+   * @param known the last committed entry that is saved, and whose change of members has taken
+   *     effect
    * @param hasRead whether it has applied a read index, which a quorum of sure members has
    *     confirmed
    */
-  boolean hasCaughtUp(HardState state, long applied, boolean hasRead) {
-    return isCurrent(state, applied)
+  boolean hasCaughtUp(HardState state, long known, boolean hasRead) {
+    return isCurrent(state, known)
         && (hasRead || (witnesses.includes(leader) && witnesses.meetEveryQuorum()));
   }
 
   // Only then does this member know the voters that the leader had after this member's start.
-  private boolean isCurrent(HardState state, long applied) {
+  private boolean isCurrent(HardState state, long known) {
     return unsure
         && !recovered
         && term == state.getTerm()
         && term == lastTerm()
         && term > FOUNDING_TERM
-        && applied >= Math.max(firstCommit, witnessCommits.getOrDefault(leader, 0L));
+        && known >= Math.max(firstCommit, witnessCommits.getOrDefault(leader, 0L));
   }
 
   /** Ends the doubt with the next write. Returns what to run once that is durable. */
@@ -217,15 +257,16 @@ final class Recovery {
   }
 
   /** Warns once if this member waits for others, and not merely for entries. */
-  void tick(HardState state, long applied, boolean hasLeader) {
+  void tick(HardState state, long known, boolean hasLeader) {
     askedInTick.clear();
-    boolean blocked = hasLeader ? isCurrent(state, applied) : knowsOfLeader && !mayLead();
+    boolean blocked = hasLeader ? isCurrent(state, known) : knowsOfLeader && !mayLead();
     blockedTicks = blocked ? blockedTicks + 1 : 0;
     if (blockedTicks == (long) TIMEOUTS_BEFORE_WARNING * config.electionTicks()) {
       log.warn(
           "{}: this member has started with an empty storage, so it may have lost entries. It"
-              + " completes no quorum until it has caught up while enough other voters run. Start"
-              + " those. If they are lost for good, call forceVoting on this member",
+              + " completes no quorum until it has caught up while enough other voters run. Start the"
+              + " voters that are down. If they are lost for good, forceVoting on this member"
+              + " continues without the writes that only they had",
           MemberId.of(config.id()));
     }
   }
