@@ -144,8 +144,6 @@ public final class StreamReader {
     } else if (!response
         .responseHeaders()
         .containsValue(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED, true)) {
-      // Cancelling immediately releases any buffers that have already arrived.
-      connection.inbound().receive().subscribe().dispose();
       String detail = "the stream has no chunks (expected: Transfer-Encoding: chunked)";
       stream =
           Flux.error(
@@ -158,7 +156,9 @@ public final class StreamReader {
       Mono<LinkFailure> closed = streams.apply(channel).read(loops, idleTimeout);
       stream = Flux.concat(Mono.just(true), closed.map(cause -> cause.reason() != Reason.PROTOCOL));
     }
-    return stream.doFinally(signal -> connection.channel().close());
+    // Closing the channel would not release a body without a subscriber, such as that of a stream
+    // which is cancelled before it has taken over the connection.
+    return stream.doFinally(signal -> connection.dispose());
   }
 
   private void dialFailed(PeerUrl url, LinkFailure failure) {
