@@ -80,7 +80,7 @@ final class CommandCodec<T> implements Codec<T> {
   public ByteString normalize(T command, ByteString received) throws IOException {
     ByteString entry = encode(command);
     if (!entry.equals(received)) {
-      mapping.checkNumbers(received);
+      mapping.checkBeforeLog(received);
     }
     return entry;
   }

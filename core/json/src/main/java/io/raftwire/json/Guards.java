@@ -22,7 +22,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.TokenStreamContext;
 import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JavaType;
@@ -32,6 +34,7 @@ import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.type.ArrayType;
+import tools.jackson.databind.type.MapType;
 
 /** Refuses the values in a command that would stop the members or make them differ. */
 @SuppressWarnings("serial")
@@ -87,6 +90,18 @@ final class Guards extends ValueDeserializerModifier {
       BeanDescription.Supplier description,
       ValueDeserializer<?> deserializer) {
     return Numbers.checked(type.getRawClass(), deserializer);
+  }
+
+  @Override
+  public ValueDeserializer<?> modifyMapDeserializer(
+      DeserializationConfig config,
+      MapType type,
+      BeanDescription.Supplier description,
+      ValueDeserializer<?> deserializer) {
+    // The parser refuses the same text twice.
+    return type.getKeyType().isTypeOrSuperTypeOf(String.class)
+        ? deserializer
+        : new DistinctKeys(deserializer);
   }
 
   @Override
@@ -172,6 +187,42 @@ final class Guards extends ValueDeserializerModifier {
 
   static IllegalArgumentException invalid(String path, String problem, String expected) {
     return new IllegalArgumentException(path + ": " + problem + " (expected: " + expected + ")");
+  }
+
+  /** Refuses two spellings of one key. The log may have them if the keys had another type. */
+  private static final class DistinctKeys extends DelegatingDeserializer {
+    DistinctKeys(ValueDeserializer<?> deserializer) {
+      super(deserializer);
+    }
+
+    @Override
+    protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> deserializer) {
+      return new DistinctKeys(deserializer);
+    }
+
+    @Override
+    public ValueDeserializer<?> createContextual(
+        DeserializationContext context, @Nullable BeanProperty property) {
+      ValueDeserializer<?> checked = super.createContextual(context, property);
+      boolean skipsNulls =
+          property != null && property.getMetadata().getContentNulls() == Nulls.SKIP;
+      return skipsNulls ? checked.getDelegatee() : checked;
+    }
+
+    @Override
+    public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) {
+      TokenStreamContext entries = parser.streamReadContext();
+      int first = entries.getCurrentIndex();
+      Object read = super.deserialize(parser, context);
+      // Jackson may already have left an empty object, so that the entries are its parent's.
+      if (Numbers.isBeforeLog(context)
+          && read instanceof Map<?, ?> map
+          && !map.isEmpty()
+          && map.size() < entries.getEntryCount() - first) {
+        throw invalid("a key", "two spellings, such as 1 and 01", "each key once");
+      }
+      return read;
+    }
   }
 
   private static final class Guarded extends DelegatingDeserializer {

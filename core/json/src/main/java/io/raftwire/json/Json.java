@@ -41,9 +41,13 @@ public final class Json {
    * nesting, a decimal with more than 1,000 digits before or after its point, and a type of the JDK
    * that is not a plain value, such as {@code InetAddress}.
    *
-   * <p>It refuses a number for a date, a time or a duration, unless the field's {@code @JsonFormat}
-   * has a numeric shape, and a number outside the range of its field. {@link Codec#normalize} also
-   * refuses those that a committed entry may have, such as an integer that a double would round.
+   * <p>Decoding also refuses a number outside the range of its field, and a number for a date, a
+   * time or a duration whose {@code @JsonFormat} gives it no unit.
+   *
+   * <p>{@link Codec#normalize}, which checks a client's command before the log, is stricter. It
+   * throws for an integer that a double would round, a date that does not exist, a time or a zone
+   * that its field would drop, and two spellings of one key. Decoding accepts those, so that an
+   * entry of an earlier version of the class stays readable.
    *
    * @param type a class, or a parameterized type without type variables
    * @param maxRequestBytes the {@linkplain Codec#maxRequestBytes max size} of a remote client's

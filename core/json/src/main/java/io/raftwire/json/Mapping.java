@@ -161,8 +161,8 @@ final class Mapping<T> {
     return read(reader, json);
   }
 
-  /** Throws if a command that is not in the log yet has a number that would change. */
-  void checkNumbers(ByteString json) throws IOException {
+  /** Throws if a command that is not in the log yet has a value that reading would change. */
+  void checkBeforeLog(ByteString json) throws IOException {
     var unused = read(reader.withAttribute(Numbers.BEFORE_LOG, true), json);
   }
 

@@ -5,11 +5,13 @@ package io.raftwire.json;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import java.math.BigDecimal;
 import java.math.MathContext;
+import java.time.Duration;
 import java.time.temporal.Temporal;
 import java.time.temporal.TemporalAmount;
 import java.util.Calendar;
 import java.util.Date;
 import java.util.OptionalDouble;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,8 @@ import tools.jackson.databind.deser.jackson.JsonNodeDeserializer;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.ext.jdk8.OptionalDoubleDeserializer;
 import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Refuses a number in a command that Jackson would read as another value.
@@ -43,12 +47,13 @@ final class Numbers {
   private static final Pattern NUMBER =
       Pattern.compile("[+-]?(\\d++\\.?\\d*+|\\.\\d++)([eE][+-]?\\d++)?");
   private static final Pattern INTEGER = Pattern.compile("[+-]?\\d++");
+  private static final Pattern WHOLE = Pattern.compile("[+-]?\\d++(\\.0*+)?");
   private static final Pattern ZERO = Pattern.compile("[+-]?[0.]++([eE].*)?");
 
   /** The type that a number is read as, with what it expects. */
   private enum Target {
     BYTE("-128 to 127", byte.class, Byte.class, byte[].class),
-    BOOLEAN("true or false", boolean.class, Boolean.class, boolean[].class),
+    BOOLEAN("true or false", boolean.class, Boolean.class, boolean[].class, AtomicBoolean.class),
     CHAR("a character in quotes", char.class, Character.class),
     FLOAT("a number that fits a float", float.class, Float.class, float[].class),
     DOUBLE(
@@ -81,45 +86,68 @@ final class Numbers {
 
     private boolean has(Class<?> type) {
       return Stream.of(types)
-          .anyMatch(one -> this == TIME ? one.isAssignableFrom(type) : one == type);
+          .anyMatch(
+              one ->
+                  this == TIME || one == JsonNode.class ? one.isAssignableFrom(type) : one == type);
     }
 
     /**
-     * Checks the text of a token.
+     * Checks the text of a number.
      *
      * @param mayBeStored whether the encoder may have written a time as a number
      */
-    void check(String name, String text, boolean mayBeStored, DeserializationContext context) {
-      String number = text.trim();
-      boolean isNew = context.getAttribute(BEFORE_LOG) != null;
-      if (NUMBER.matcher(number).matches() && changes(number, isNew, mayBeStored)) {
+    void check(String name, String number, boolean mayBeStored, DeserializationContext context) {
+      boolean isNew = isBeforeLog(context);
+      boolean changes =
+          switch (this) {
+            case BYTE -> read(number) > Byte.MAX_VALUE;
+            case BOOLEAN -> read(number) != 0 && read(number) != 1;
+            case CHAR -> true;
+            // The log has such an integer if the field was a long.
+            case FLOAT, DOUBLE -> isOutOfRange(number) || (isNew && losesDigits(number));
+            // The log has such a number if a member has proposed a BigDecimal.
+            case ANY -> isNew && isOutOfRange(number) && !INTEGER.matcher(number).matches();
+            case TIME -> isNew || !mayBeStored;
+          };
+      if (changes) {
         throw Guards.invalid(name, "a number that could be read as another value", expected);
       }
     }
 
-    private boolean changes(String number, boolean isNew, boolean mayBeStored) {
-      double read = this == FLOAT ? Float.parseFloat(number) : Double.parseDouble(number);
-      boolean outOfRange =
-          Double.isInfinite(read) || (read == 0 && !ZERO.matcher(number).matches());
-      return switch (this) {
-        case BYTE -> read > Byte.MAX_VALUE;
-        case BOOLEAN -> read != 0 && read != 1;
-        case CHAR -> true;
-        // The log has such an integer if the field was a long.
-        case FLOAT, DOUBLE -> outOfRange || (isNew && losesDigits(number, read));
-        // The log has such a number if a member has proposed a BigDecimal.
-        case ANY -> isNew && outOfRange && !INTEGER.matcher(number).matches();
-        case TIME -> isNew || !mayBeStored;
-      };
+    private double read(String number) {
+      return this == FLOAT ? Float.parseFloat(number) : Double.parseDouble(number);
+    }
+
+    private boolean isOutOfRange(String number) {
+      // Even a float reaches 1e38, so most numbers need not be parsed twice.
+      if (number.length() <= 38 && !number.contains("e") && !number.contains("E")) {
+        return false;
+      }
+      double read = read(number);
+      return Double.isInfinite(read) || (read == 0 && !ZERO.matcher(number).matches());
+    }
+
+    // JavaScript pads the shortest form of a large double with zeros, so those are not digits.
+    private boolean losesDigits(String number) {
+      if (!WHOLE.matcher(number).matches()) {
+        return false;
+      }
+      BigDecimal given = new BigDecimal(number).stripTrailingZeros();
+      return new BigDecimal(read(number), new MathContext(given.precision())).compareTo(given) != 0;
     }
   }
 
   private Numbers() {}
 
+  static boolean isBeforeLog(DeserializationContext context) {
+    return context.getAttribute(BEFORE_LOG) != null;
+  }
+
   /** Adds the checks of the types whose deserializers Jackson does not pass to a modifier. */
   static void addTo(SimpleModule module) {
     add(module, OptionalDouble.class, new OptionalDoubleDeserializer());
-    add(module, JsonNode.class, JsonNodeDeserializer.getDeserializer(JsonNode.class));
+    Stream.of(JsonNode.class, ObjectNode.class, ArrayNode.class)
+        .forEach(type -> add(module, type, JsonNodeDeserializer.getDeserializer(type)));
   }
 
   @SuppressWarnings("unchecked") // A check returns what its deserializer returns.
@@ -138,7 +166,10 @@ final class Numbers {
     // Another module's deserializer may give a number a meaning.
     return target == null || !deserializer.getClass().getName().startsWith("tools.jackson.")
         ? deserializer
-        : new Checked(deserializer, target, null);
+        : new Checked(
+            target == Target.TIME ? new Times(deserializer, deserializer) : deserializer,
+            target,
+            null);
   }
 
   static KeyDeserializer checked(Class<?> type, KeyDeserializer keys) {
@@ -149,19 +180,16 @@ final class Numbers {
     return new KeyDeserializer() {
       @Override
       public Object deserializeKey(String key, DeserializationContext context) {
-        target.check("a key", key, true, context);
-        return keys.deserializeKey(key, context);
+        if (NUMBER.matcher(key.trim()).matches()) {
+          target.check("a key", key.trim(), true, context);
+        }
+        Object read = keys.deserializeKey(key, context);
+        // Only as a value does Jackson read these strictly.
+        return isBeforeLog(context) && (read instanceof Date || read instanceof Calendar)
+            ? context.readTreeAsValue(context.getNodeFactory().stringNode(key), type)
+            : read;
       }
     };
-  }
-
-  // JavaScript pads the shortest form of a large double with zeros, so those are not digits.
-  private static boolean losesDigits(String number, double read) {
-    if (!INTEGER.matcher(number).matches()) {
-      return false;
-    }
-    BigDecimal given = new BigDecimal(number).stripTrailingZeros();
-    return new BigDecimal(read, new MathContext(given.precision())).compareTo(given) != 0;
   }
 
   // Without the annotation, Jackson would read the numbers in an Object in another way.
@@ -184,18 +212,8 @@ final class Numbers {
     @Override
     public ValueDeserializer<?> createContextual(
         DeserializationContext context, @Nullable BeanProperty property) {
-      ValueDeserializer<?> own = super.createContextual(context, property).getDelegatee();
-      return target == Target.TIME && property != null && declaresNumbers(property)
-          ? own
-          : new Checked(own, target, property);
-    }
-
-    private static boolean declaresNumbers(BeanProperty property) {
-      JsonFormat format = property.getAnnotation(JsonFormat.class);
-      return property.getAnnotation(JsonSerialize.class) != null
-          || (format != null
-              && format.shape() != JsonFormat.Shape.ANY
-              && format.shape() != JsonFormat.Shape.STRING);
+      return new Checked(
+          super.createContextual(context, property).getDelegatee(), target, property);
     }
 
     @Override
@@ -222,19 +240,33 @@ final class Numbers {
     }
 
     private void check(JsonParser parser, DeserializationContext context) {
-      if (parser.currentToken().isNumeric()
-          || (parser.hasToken(JsonToken.VALUE_STRING) && readsNumbersInQuotes())) {
+      if ((parser.currentToken().isNumeric() || isNumberInQuotes(parser, context))
+          && !(target == Target.TIME && hasUnit(parser.getString(), context))) {
         // A class with one value gets the format of the field that has it, unknown at this point.
         boolean isField = property == null || property instanceof SettableBeanProperty;
         String name = property != null && isField ? property.getName() : "a value";
-        target.check(name, parser.getString(), !isField, context);
+        target.check(name, parser.getString().trim(), !isField, context);
       }
     }
 
-    private boolean readsNumbersInQuotes() {
-      JsonFormat format = property == null ? null : property.getAnnotation(JsonFormat.class);
-      boolean hasPattern = format != null && !format.pattern().isEmpty();
-      return target != Target.CHAR && target != Target.ANY && !hasPattern;
+    private boolean isNumberInQuotes(JsonParser parser, DeserializationContext context) {
+      return parser.hasToken(JsonToken.VALUE_STRING)
+          && target != Target.CHAR
+          && target != Target.ANY
+          && NUMBER.matcher(parser.getString().trim()).matches()
+          && !findFormatOverrides(context, property, handledType()).hasPattern();
+    }
+
+    private boolean hasUnit(String number, DeserializationContext context) {
+      JsonFormat.Value format = findFormatOverrides(context, property, handledType());
+      boolean namesUnit =
+          format.getFeature(JsonFormat.Feature.READ_DATE_TIMESTAMPS_AS_NANOSECONDS) != null
+              || (handledType() == Duration.class && format.hasPattern());
+      // Jackson reads a fraction as seconds, whatever the unit.
+      return (namesUnit
+              && (INTEGER.matcher(number).matches() || format.getPattern().equals("SECONDS")))
+          || (format.hasShape() && format.getShape() != JsonFormat.Shape.STRING)
+          || (property != null && property.getAnnotation(JsonSerialize.class) != null);
     }
   }
 }

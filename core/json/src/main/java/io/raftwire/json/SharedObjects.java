@@ -4,6 +4,7 @@ package io.raftwire.json;
 
 import java.io.IOException;
 import java.io.ObjectOutputStream;
+import java.io.ObjectStreamClass;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Array;
@@ -26,9 +27,15 @@ final class SharedObjects {
       Pattern.compile(
           "java\\.util\\.(ImmutableCollections|AbstractMap\\$|Collections\\$(Empty|Singleton|Copies))");
 
-  private static final Pattern WRAPPER =
-      Pattern.compile(
-          "java\\.util\\.(Collections\\$(Unmodifiable|Synchronized|Checked|SetFromMap)|Arrays\\$)");
+  private static final ClassValue<Boolean> WRAPPER =
+      new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+          return type.getName()
+              .matches(
+                  "java\\.util\\.(Collections\\$(Unmodifiable|Synchronized|Checked|SetFromMap).*(?<!Entry)|Arrays\\$ArrayList)");
+        }
+      };
 
   private static final ClassValue<Boolean> MUTABLE =
       new ClassValue<>() {
@@ -51,6 +58,11 @@ final class SharedObjects {
   private record Place(String path, Object copy, boolean readOnly) {}
 
   private final IdentityHashMap<Object, Place> places = new IdentityHashMap<>();
+  private final Unwrapper unwrapper;
+
+  SharedObjects() throws IOException {
+    unwrapper = new Unwrapper();
+  }
 
   /**
    * Notes that a value is at a path.
@@ -58,12 +70,12 @@ final class SharedObjects {
    * @return the path of another place that would no longer see its changes, or null
    */
   @Nullable String add(String path, Object value, Object copy) {
-    Object own = unwrap(value);
+    Object own = unwrapper.unwrap(value);
     if (own.getClass().isArray() ? Array.getLength(own) == 0 : !MUTABLE.get(own.getClass())) {
       return null;
     }
     boolean readOnly = value.getClass().getName().startsWith("java.util.Collections$Unmodifiable");
-    Object restored = unwrap(copy);
+    Object restored = unwrapper.unwrap(copy);
     String other = add(own, new Place(path, restored, readOnly));
     // A map of the JDK returns the same views each time.
     if (other == null && own instanceof Map<?, ?> map && restored instanceof Map<?, ?> theirs) {
@@ -80,36 +92,37 @@ final class SharedObjects {
         : earlier.path;
   }
 
-  /** Returns what a wrapper such as an unmodifiable list is a view of, or else the value. */
-  private static Object unwrap(Object value) {
-    if (!isWrapper(value)) {
-      return value;
-    }
-    try (WrappedObject finder = new WrappedObject()) {
-      finder.writeObject(value);
-      return finder.found == null ? value : finder.found;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static boolean isWrapper(Object value) {
-    return (value instanceof Collection || value instanceof Map)
-        && WRAPPER.matcher(value.getClass().getName()).lookingAt();
-  }
-
   /** The JDK shows a wrapper's fields only to serialization. This stops before their contents. */
-  private static final class WrappedObject extends ObjectOutputStream {
-    @Nullable Object found;
+  private static final class Unwrapper extends ObjectOutputStream {
+    private @Nullable Object found;
 
-    WrappedObject() throws IOException {
+    Unwrapper() throws IOException {
       super(OutputStream.nullOutputStream());
       enableReplaceObject(true);
     }
 
+    /** Returns what a wrapper such as an unmodifiable list is a view of, or else the value. */
+    Object unwrap(Object value) {
+      if (!WRAPPER.get(value.getClass())) {
+        return value;
+      }
+      found = null;
+      try {
+        reset();
+        writeObject(value);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      return found == null ? value : found;
+    }
+
+    // Nobody reads the stream, and this would be most of its cost.
+    @Override
+    protected void writeClassDescriptor(ObjectStreamClass type) {}
+
     @Override
     protected @Nullable Object replaceObject(Object object) {
-      if (isWrapper(object)) {
+      if (WRAPPER.get(object.getClass())) {
         return object;
       }
       found = found == null ? object : found;

@@ -72,16 +72,14 @@ final class StateCodec<T> implements Codec<T> {
 
   @Override
   public ByteString encode(T state) {
-    ByteString bytes;
-    T copy;
     try {
-      bytes = json.write(state);
-      copy = json.read(bytes);
+      ByteString bytes = json.write(state);
+      Seen seen = new Seen(new IdentityHashMap<>(), new SharedObjects());
+      compare("state", state, json.read(bytes), seen);
+      return bytes;
     } catch (IOException e) {
       throw invalid("state", e);
     }
-    compare("state", state, copy, new Seen(new IdentityHashMap<>(), new SharedObjects()));
-    return bytes;
   }
 
   @Override
@@ -155,10 +153,14 @@ final class StateCodec<T> implements Codec<T> {
     }
     String shared = seen.shared.add(path, value, copy);
     if (shared != null) {
+      String where =
+          shared.equals(path)
+              ? "in two elements of " + path.replaceFirst("(.*)\\[].*", "$1")
+              : "also in " + shared;
       throw invalid(
           path,
-          "a mutable object in two places, also in %s, would become two objects (expected: its id in one, or a copy such as that of List.copyOf)"
-              .formatted(shared));
+          "a mutable object in two places, %s, would become two objects (expected: its id in one, or a copy such as that of List.copyOf)"
+              .formatted(where));
     }
     if (value instanceof Map<?, ?> map && copy instanceof Map<?, ?> other) {
       require(

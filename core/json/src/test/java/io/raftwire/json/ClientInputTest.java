@@ -8,12 +8,16 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.annotation.OptBoolean;
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.Codec;
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.Charset;
 import java.sql.Timestamp;
@@ -35,6 +39,9 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -48,9 +55,11 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.type.TypeFactory;
 
-/** Numbers and encodings as clients send them. Each row has ' in place of ". */
+/** Numbers, times, keys and encodings as clients send them. Each row has ' in place of ". */
 class ClientInputTest {
 
   private static final TypeFactory TYPES = TypeFactory.createDefaultInstance();
@@ -68,6 +77,36 @@ class ClientInputTest {
   }
 
   record Ratio(@JsonValue double value) {}
+
+  record Stock(Map<Integer, Map<Integer, Long>> shelves) implements Command {}
+
+  record Counts(@JsonValue Map<Integer, Long> byId) {
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    Counts {}
+  }
+
+  record Sparse(@JsonSetter(contentNulls = Nulls.SKIP) Map<Integer, Long> v) {}
+
+  record Day(@JsonFormat(pattern = "yyyyMMdd") LocalDate v) {}
+
+  record Days(@JsonFormat(pattern = "'day' d.M.yy") List<LocalDate> v) {}
+
+  record Moment(@JsonFormat(pattern = "yyyy-MM-dd HH:mm", timezone = "UTC") Instant v) {}
+
+  record OldDay(@JsonFormat(pattern = "yyyyMMdd") Date v) {}
+
+  record Lenient(@JsonFormat(lenient = OptBoolean.TRUE) LocalDate v) {}
+
+  record Timed(@JsonFormat(shape = JsonFormat.Shape.NUMBER) Date v) {}
+
+  record Epoch(@JsonFormat(shape = JsonFormat.Shape.NUMBER) Instant v) {}
+
+  record Millis(
+      @JsonFormat(without = JsonFormat.Feature.READ_DATE_TIMESTAMPS_AS_NANOSECONDS) Instant v) {}
+
+  record Timeout(@JsonFormat(pattern = "SECONDS") Duration v) {}
+
+  record Lease(@JsonFormat(pattern = "MINUTES") Duration v) {}
 
   static Stream<Arguments> aNumberThatWouldChangeIsRefused() {
     return Stream.of(
@@ -115,6 +154,12 @@ class ClientInputTest {
         row("7", Character.class),
         row("2", Boolean.class),
         row("[2]", boolean[].class),
+        row("5", AtomicBoolean.class),
+        row("1" + "0".repeat(39), Float.class),
+        row("0." + "0".repeat(50) + "1", Float.class),
+        row("{'v':1893456000000.0}", Millis.class),
+        row("{'v':1.5}", Lease.class),
+        row("{'v':20300101}", Day.class),
         row("1", DayOfWeek.class),
         row("{'1':1}", Map.class, DayOfWeek.class, Long.class));
   }
@@ -126,12 +171,16 @@ class ClientInputTest {
   }
 
   // A log has these if a long was widened, or if a member has proposed a BigDecimal as an Object.
-  static Stream<Arguments> aNumberThatALogMayHaveIsRefusedOnlyBeforeTheLog() {
+  static Stream<Arguments> numbersThatALogMayHave() {
     return Stream.of(
         row("9007199254740993", Double.class),
         row("[9007199254740993]", double[].class),
         row("{'9007199254740993':1}", Map.class, Double.class, Long.class),
         row("16777217", Float.class),
+        row("16777217.0", Float.class),
+        row("9007199254740993.00", Double.class),
+        row("{'a':1e400}", ObjectNode.class),
+        row("[1e400]", ArrayNode.class),
         row("1E+999", Object.class),
         row("1E+999", Number.class),
         row("{'a':[1E+999]}", Object.class),
@@ -140,9 +189,44 @@ class ClientInputTest {
         row("{'1893456000':1}", Map.class, Date.class, Long.class));
   }
 
+  static Stream<Arguments> timesThatWouldChange() {
+    return Stream.of(
+        row("'2030-02-30'", Date.class),
+        row("'2030-13-45T00:00:00Z'", Date.class),
+        row("'2030-02-30T00:00:00Z'", Timestamp.class),
+        row("'2030-02-30'", Calendar.class),
+        row("{'2030-02-30':1}", Map.class, Date.class, Long.class),
+        row("'2029-12-31T23:00:00.000Z'", LocalDate.class),
+        row("['2030-01-01T23:30:00']", List.class, LocalDate.class),
+        row("'2030-01-01T23:30:00Z'", LocalDateTime.class),
+        row("'2030-01-01T23:30:00'", LocalTime.class),
+        row("{'v':'20300230'}", Day.class),
+        row("{'v':['day 30.2.30']}", Days.class),
+        row("{'v':'2030-02-30 10:00'}", Moment.class),
+        row("{'v':'20300230'}", OldDay.class),
+        row("{'v':'2030-02-30'}", Timed.class));
+  }
+
+  static Stream<Arguments> keysWithTwoSpellings() {
+    String id = "aaaaaaaa-0000-0000-0000-00000000000";
+    return Stream.of(
+        row("{'1':5,'01':7}", Map.class, Integer.class, Long.class),
+        row("{'1':5,'1.0':7}", Map.class, Double.class, Long.class),
+        row("{'1.0':5,'1.00':7}", TreeMap.class, BigDecimal.class, Long.class),
+        row("{'" + id + "a':5,'" + id + "A':7}", Map.class, UUID.class, Long.class),
+        row(
+            "{'2030-01-01T00:00:00Z':5,'2030-01-01T00:00:00.000Z':7}",
+            Map.class,
+            Instant.class,
+            Long.class),
+        row("{'1':5,'01':7}", Counts.class),
+        row("{'shelves':{'1':{},'01':{'1':5}},'@type':'Stock'}", Command.class),
+        row("{'shelves':{'1':{'1':5,'01':7}},'@type':'Stock'}", Command.class));
+  }
+
   @ParameterizedTest
-  @MethodSource
-  void aNumberThatALogMayHaveIsRefusedOnlyBeforeTheLog(Codec<Object> codec, ByteString json)
+  @MethodSource({"numbersThatALogMayHave", "timesThatWouldChange", "keysWithTwoSpellings"})
+  void whatALogMayHaveIsRefusedOnlyBeforeTheLog(Codec<Object> codec, ByteString json)
       throws IOException {
     Object command = codec.decode(json);
 
@@ -168,6 +252,30 @@ class ClientInputTest {
         stored("'7'", "'7'", Character.class),
         stored("1", "true", Boolean.class),
         stored("2030", "'2030'", Year.class),
+        stored("16777216.0", "1.6777216E7", Float.class),
+        stored("{'a':[1.5]}", "{'a':[1.5]}", ObjectNode.class),
+        stored("'2032-02-29'", "'2032-02-29T00:00:00.000Z'", Date.class),
+        stored("'2030-01-01T01:00:00+01:00'", "'2030-01-01T00:00:00.000Z'", Date.class),
+        stored("'2030-01-01T00:00:00.000Z'", "'2030-01-01T00:00:00Z'", Instant.class),
+        stored("'2030-01-01T23:30'", "'2030-01-01T23:30:00'", LocalDateTime.class),
+        stored("'23:30'", "'23:30:00'", LocalTime.class),
+        stored("{'v':'20320229'}", "{'v':'20320229'}", Day.class),
+        stored("{'v':['day 01.02.30']}", "{'v':['day 1.2.30']}", Days.class),
+        stored("{'v':'2030-02-28 10:00'}", "{'v':'2030-02-28 10:00'}", Moment.class),
+        stored("{'v':'20320229'}", "{'v':'20320229'}", OldDay.class),
+        stored("{'v':'2030-01-01T23:30:00'}", "{'v':'2030-01-01'}", Lenient.class),
+        stored("{'v':1893456000}", "{'v':1893456000.000000000}", Epoch.class),
+        stored("{'v':1893456000000}", "{'v':'2030-01-01T00:00:00Z'}", Millis.class),
+        stored("{'v':5}", "{'v':'PT5S'}", Timeout.class),
+        stored("{'v':1.5}", "{'v':'PT1.5S'}", Timeout.class),
+        stored("{'v':5}", "{'v':'PT5M'}", Lease.class),
+        stored("{}", "{}", Counts.class),
+        stored("{'01':5,'2':7}", "{'1':5,'2':7}", Counts.class),
+        stored("{'v':{'1':5,'2':null}}", "{'v':{'1':5}}", Sparse.class),
+        stored(
+            "{'shelves':{'1':{'1':5,'2':7},'2':{},'3':{'1':5}},'@type':'Stock'}",
+            "{'@type':'Stock','shelves':{'1':{'1':5,'2':7},'2':{},'3':{'1':5}}}",
+            Command.class),
         stored("[2030,1,2]", "'2030-01-02'", LocalDate.class));
   }
 

@@ -108,6 +108,12 @@ class StateBehaviorTest {
         named("values", s -> s.b.collection = (s.a.map = new HashMap<>()).values()),
         named("view first", s -> s.a.list = Collections.unmodifiableList(s.b.list = list())),
         named("view last", s -> s.b.list = Collections.synchronizedList(s.a.list = list())),
+        named(
+            "two views",
+            s -> {
+              s.a.list = Collections.synchronizedList(list());
+              s.b.list = Collections.unmodifiableList(s.a.list);
+            }),
         named("view of an array", s -> s.b.list = Arrays.asList(s.a.array = new Long[] {1L})),
         named(
             "view of keys",
@@ -118,6 +124,17 @@ class StateBehaviorTest {
   @MethodSource
   void aMutableObjectInTwoPlacesIsRefused(Consumer<State> change) {
     assertRefused(change, "two places", "state.a.", "state.b.");
+  }
+
+  record Inboxes(Map<String, List<Order>> byUser) {}
+
+  @Test
+  void anObjectInTwoElementsIsNamedWithTheirCollection() {
+    Order order = order(list());
+    Inboxes state = new Inboxes(Map.of("a", List.of(order), "b", List.of(order)));
+
+    assertThatThrownBy(() -> Json.state(Inboxes.class).encode(state))
+        .hasMessageContainingAll("state.byUser[][].items:", "in two elements of state.byUser[],");
   }
 
   static Stream<Named<Consumer<State>>> anOrdinaryStateIsRestored() {
