@@ -88,7 +88,9 @@ final class Numbers {
       return Stream.of(types)
           .anyMatch(
               one ->
-                  this == TIME || one == JsonNode.class ? one.isAssignableFrom(type) : one == type);
+                  (this == TIME || one == JsonNode.class)
+                      ? one.isAssignableFrom(type)
+                      : one == type);
     }
 
     /**

@@ -33,7 +33,7 @@ final class SharedObjects {
         protected Boolean computeValue(Class<?> type) {
           return type.getName()
               .matches(
-                  "java\\.util\\.(Collections\\$(Unmodifiable|Synchronized|Checked|SetFromMap).*(?<!Entry)|Arrays\\$ArrayList)");
+                  "java\\.util\\.(Collections\\$(Unmodifiable|Synchronized|Checked|SetFromMap).*|Arrays\\$ArrayList)");
         }
       };
 
