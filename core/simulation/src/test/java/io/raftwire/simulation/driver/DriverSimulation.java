@@ -157,8 +157,12 @@ final class DriverSimulation {
     int earlier = writers.lastId;
     runUntil(
         "it commits",
-        () -> history.hasCommandAfter(earlier) && !history.members().isJoint(),
+        () ->
+            (history.hasCommandAfter(earlier) && !history.members().isJoint()) || isRightlyStuck(),
         () -> write(anyProcess()));
+    if (isRightlyStuck()) {
+      return;
+    }
     runUntil("it converges", () -> remaining().allMatch(this::isCurrent), () -> {});
     Set<MemberId> served = new HashSet<>();
     runUntil(
@@ -171,6 +175,11 @@ final class DriverSimulation {
         () -> remaining().allMatch(member -> served.contains(member.id)),
         () -> remaining().forEach(at -> writers.write(at, false, () -> served.add(at.id))));
     runUntil("each command has an outcome", () -> !writers.isAnyPending(), () -> {});
+  }
+
+  // Most such clusters recover too, so they first get the time for that.
+  private boolean isRightlyStuck() {
+    return now > FAULT_MILLIS + RECOVERY_MILLIS * 9 / 10 && lostDisks.areHalfOfAConfiguration();
   }
 
   private Stream<SimulatedMember> remaining() {

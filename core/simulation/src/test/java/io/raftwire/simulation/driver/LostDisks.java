@@ -110,6 +110,19 @@ final class LostDisks {
     return true;
   }
 
+  /** Returns whether a change that followed the losses has left no majority with its logs. */
+  boolean areHalfOfAConfiguration() {
+    return configurations()
+        .map(ConfState::getVotersList)
+        .anyMatch(
+            voters -> 2 * voters.stream().filter(this::isStillEmptied).count() >= voters.size());
+  }
+
+  private boolean isStillEmptied(long id) {
+    SimulatedMember member = cluster.processes.get(MemberId.of(id));
+    return member.emptied && !member.disk.isSure();
+  }
+
   private boolean mayLose(SimulatedMember victim) {
     List<Long> founders = cluster.founding.founders.keySet().stream().map(MemberId::value).toList();
     boolean untouched = !victim.disk.isSure() && victim.disk.synced.getTerm() <= 1;
