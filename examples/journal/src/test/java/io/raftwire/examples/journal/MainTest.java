@@ -103,6 +103,20 @@ class MainTest {
   }
 
   @Test
+  void theRemedyThatAWaitingMemberNamesWorks() throws Exception {
+    members.start(1);
+    members.start(2);
+    members.found();
+    succeed(2, "POST", "/lines", "hello");
+    members.kill(1);
+    members.start(3);
+    await().atMost(Members.PATIENCE).until(() -> members.output(3).contains("forceVoting"));
+
+    succeed(3, "POST", "/force-voting", "");
+    assertThat(succeed(3, "GET", "/lines", "")).contains("hello");
+  }
+
+  @Test
   void aTakenPeerPortFailsTheProcess() throws Exception {
     int port = URI.create(members.urls.get(0)).getPort();
     try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
