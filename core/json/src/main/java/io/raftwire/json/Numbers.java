@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Duration;
+import java.time.Year;
 import java.time.temporal.Temporal;
 import java.time.temporal.TemporalAmount;
 import java.util.Calendar;
@@ -176,7 +177,7 @@ final class Numbers {
 
   static KeyDeserializer checked(Class<?> type, KeyDeserializer keys) {
     Target target = Target.of(type);
-    if (target == null || target == Target.CHAR || target == Target.ANY) {
+    if (target == null || target == Target.CHAR || target == Target.ANY || type == Year.class) {
       return keys;
     }
     return new KeyDeserializer() {

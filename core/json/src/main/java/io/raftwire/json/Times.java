@@ -60,7 +60,8 @@ final class Times extends DelegatingDeserializer {
 
   private JsonFormat.Value strict(JsonFormat.Value format) {
     // A strict DateTimeFormatter takes the year y only with an era.
-    String year = Temporal.class.isAssignableFrom(handledType()) ? "u" : "y";
+    boolean hasEra = format.getPattern().replaceAll("'[^']*'", "").contains("G");
+    String year = Temporal.class.isAssignableFrom(handledType()) && !hasEra ? "u" : "y";
     return format
         .withPattern(format.getPattern().replaceAll(UNQUOTED_YEAR, year))
         .withLenient(false);

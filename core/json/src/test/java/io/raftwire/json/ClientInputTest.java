@@ -89,6 +89,10 @@ class ClientInputTest {
 
   record Day(@JsonFormat(pattern = "yyyyMMdd") LocalDate v) {}
 
+  record DayOfEra(@JsonFormat(pattern = "dd.MM.yyyy G", locale = "en") LocalDate v) {}
+
+  record Years(Map<Year, Long> v) {}
+
   record Days(@JsonFormat(pattern = "'day' d.M.yy") List<LocalDate> v) {}
 
   record Moment(@JsonFormat(pattern = "yyyy-MM-dd HH:mm", timezone = "UTC") Instant v) {}
@@ -252,6 +256,8 @@ class ClientInputTest {
         stored("'7'", "'7'", Character.class),
         stored("1", "true", Boolean.class),
         stored("2030", "'2030'", Year.class),
+        stored("{'v': {'2030': 1}}", "{'v':{'2030':1}}", Years.class),
+        stored("{'v': '01.01.0044 BC'}", "{'v':'01.01.0044 BC'}", DayOfEra.class),
         stored("16777216.0", "1.6777216E7", Float.class),
         stored("{'a':[1.5]}", "{'a':[1.5]}", ObjectNode.class),
         stored("'2032-02-29'", "'2032-02-29T00:00:00.000Z'", Date.class),

@@ -179,7 +179,7 @@ final class DriverSimulation {
 
   // Most such clusters recover too, so they first get the time for that.
   private boolean isRightlyStuck() {
-    return now > FAULT_MILLIS + RECOVERY_MILLIS * 9 / 10 && lostDisks.areHalfOfAConfiguration();
+    return now > FAULT_MILLIS + RECOVERY_MILLIS * 9 / 10 && lostDisks.haveLeftNoMajority();
   }
 
   private Stream<SimulatedMember> remaining() {

@@ -110,17 +110,18 @@ final class LostDisks {
     return true;
   }
 
-  /** Returns whether a change that followed the losses has left no majority with its logs. */
-  boolean areHalfOfAConfiguration() {
-    return configurations()
-        .map(ConfState::getVotersList)
-        .anyMatch(
-            voters -> 2 * voters.stream().filter(this::isStillEmptied).count() >= voters.size());
+  /** Returns whether a change that followed a loss has left no majority with its logs. */
+  boolean haveLeftNoMajority() {
+    return configurations().map(ConfState::getVotersList).anyMatch(this::hasLostMajority);
   }
 
-  private boolean isStillEmptied(long id) {
-    SimulatedMember member = cluster.processes.get(MemberId.of(id));
-    return member.emptied && !member.disk.isSure();
+  private boolean hasLostMajority(List<Long> voters) {
+    List<SimulatedMember> unsure =
+        voters.stream()
+            .map(id -> cluster.processes.get(MemberId.of(id)))
+            .filter(member -> !member.disk.isSure())
+            .toList();
+    return 2 * unsure.size() >= voters.size() && unsure.stream().anyMatch(member -> member.emptied);
   }
 
   private boolean mayLose(SimulatedMember victim) {

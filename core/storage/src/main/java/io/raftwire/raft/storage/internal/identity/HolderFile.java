@@ -42,7 +42,7 @@ final class HolderFile implements Closeable {
 
   // The JDK reports the errno only in a message: "error=26, ..." or, in JDK 25, "error: 26 (...)".
   private static final Pattern ERRNO = Pattern.compile("error(?:=|: )(\\d{1,3})\\b");
-  private static final int EPERM = 1;
+  private static final int OTHER_USER = -1;
   private static final int EACCES = 13;
   private static final int ETXTBSY = 26;
 
@@ -79,7 +79,7 @@ final class HolderFile implements Closeable {
         int error = tryToExecute(other);
         if (error == ETXTBSY) {
           return false;
-        } else if (error == EPERM) {
+        } else if (error == OTHER_USER) {
           throw new IOException(
               "%s may be in use by a process of another user (expected: the same user; if no such process runs, delete %s)"
                   .formatted(directory, other));
@@ -92,8 +92,8 @@ final class HolderFile implements Closeable {
   }
 
   /**
-   * Returns {@link #ETXTBSY} if a file is held, {@link #EACCES} if it is stale, and {@link #EPERM}
-   * if it is another user's. Any other value means that this system cannot test it.
+   * Returns {@link #ETXTBSY} if a file is held, {@link #EACCES} if it is stale, and {@link
+   * #OTHER_USER} if it is another user's. Any other value means that this system cannot test it.
    */
   private int tryToExecute(Path other) {
     try (InputStream in = Files.newInputStream(other, NOFOLLOW_LINKS)) {
@@ -107,7 +107,7 @@ final class HolderFile implements Closeable {
       UserPrincipal owner = Files.getOwner(opened);
       if (!owner.equals(Files.getOwner(self))) {
         // Some volumes, such as SMB shares, show one owner for all files.
-        return owner.equals(Files.getOwner(file)) ? 0 : EPERM;
+        return owner.equals(Files.getOwner(file)) ? 0 : OTHER_USER;
       }
       // The permission stays, since another process may be testing the file too.
       if (opened.toFile().setExecutable(true)) {
