@@ -55,6 +55,7 @@ final class EmptyStart {
   private boolean recovered;
   private boolean founder;
   private boolean knowsOfLeader;
+  private boolean hasLeadersEntry;
   private long blockedTicks;
 
   // The latest leader with its term, and the commit indexes of its first append and last heartbeat.
@@ -89,7 +90,9 @@ final class EmptyStart {
    * founding election. It must not if it has got those from a leader.
    */
   boolean mayLead() {
-    return lastTerm() > FOUNDING_TERM ? !unsure : founder && !knowsOfLeader;
+    // This runs for each message, and a storage may take a lock to look up a term.
+    hasLeadersEntry = hasLeadersEntry || lastTerm() > FOUNDING_TERM;
+    return hasLeadersEntry ? !unsure : founder && !knowsOfLeader;
   }
 
   private long lastTerm() {
