@@ -34,6 +34,8 @@ import org.slf4j.LoggerFactory;
  * is nothing to lose. Or it catches up with a leader, and {@link Witnesses} report that they know
  * no later term. Every quorum to which it belonged before its start has one of them. So no such
  * quorum has elected a later leader, and this leader has all that they have committed.
+ *
+ * <p>This assumes that no election is still in progress from before the loss of the storage.
  */
 final class EmptyStart {
 

@@ -136,7 +136,13 @@ final class SimulatedLinks extends InProcessTransport {
     boolean faulty = !cluster.healed;
     boolean lost = faulty && cluster.random.nextInt(100) < cluster.lossPercent;
     boolean late = faulty && cluster.oneIn(message.getType() == MessageType.MsgSnap ? 2 : 100);
-    Runnable arrival = () -> onArrival.accept(!lost && connect(MemberId.of(message.getTo())));
+    SimulatedMember to = cluster.processes.get(MemberId.of(message.getTo()));
+    // A member that is emptied while a founding election's request is in flight would take part in
+    // that election. Replacing a volume takes longer than a message does.
+    boolean founds = message.getType() == MessageType.MsgVote && message.getLogTerm() <= 1;
+    ReplicatedCount state = to.state;
+    Runnable arrival =
+        () -> onArrival.accept(!lost && (!founds || state.equals(to.state)) && connect(to.id));
     long delay = cluster.random.nextInt(late ? 3_000 : cluster.maxDelayMillis);
     // Most messages stay in order, as on a stream. Otherwise nearly each small append would be
     // rejected, and each rejection would make the leader repeat all later ones.
