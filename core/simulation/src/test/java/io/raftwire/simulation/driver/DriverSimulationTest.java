@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  */
 class DriverSimulationTest {
 
-  // Only one seed in ten reaches the rarest probe, so a shorter series could miss it by chance.
+  // Only one seed in twenty reaches the rarest probe, so a shorter series could miss it by chance.
   private static final int MIN_CLUSTERS_FOR_PROBES = 200;
 
   @Test
