@@ -116,7 +116,7 @@ final class SharedObjects {
       return found == null ? value : found;
     }
 
-    // Nobody reads the stream, and this would be most of its cost.
+    // The output is discarded, and writing this would dominate the cost.
     @Override
     protected void writeClassDescriptor(ObjectStreamClass type) {}
 
