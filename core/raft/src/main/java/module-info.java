@@ -7,13 +7,18 @@ import org.jspecify.annotations.NullMarked;
  * io.raftwire.raft.driver}.
  */
 @NullMarked
-@SuppressWarnings("module") // The module that it exports to is compiled later.
+@SuppressWarnings("module") // The modules that it exports to are compiled later.
 module io.raftwire.raft {
   requires transitive io.raftwire.transport;
   requires static transitive org.jspecify;
 
   exports io.raftwire.raft;
   exports io.raftwire.raft.driver;
+  exports io.raftwire.raft.internal.concurrent to
+      io.raftwire.node;
+  exports io.raftwire.raft.internal.driver to
+      io.raftwire.admin,
+      io.raftwire.storage;
   exports io.raftwire.raft.internal.event to
       io.raftwire.node;
   exports io.raftwire.raft.internal.rules to

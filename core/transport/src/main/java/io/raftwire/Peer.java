@@ -69,4 +69,14 @@ public interface Peer {
   default long receiveProgress() {
     return 0;
   }
+
+  /**
+   * Returns the size of the largest message that this peer accepts, as far as it has stated one.
+   *
+   * @hidden
+   */
+  @InternalApi
+  default long maxMessageBytes() {
+    return Long.MAX_VALUE;
+  }
 }

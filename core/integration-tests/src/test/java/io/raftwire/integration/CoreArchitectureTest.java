@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.integration;
 
+import io.raftwire.raft.driver.RaftDriver;
+import io.raftwire.raft.driver.Commands;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
@@ -32,7 +34,7 @@ import io.raftwire.raft.client.RaftClient;
 import io.raftwire.raft.host.RaftHostBuilder;
 import io.raftwire.raft.node.AbstractRaftBuilder;
 import io.raftwire.raft.node.RaftNodeBuilder;
-import io.raftwire.raft.node.internal.concurrent.ElasticPool;
+import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.internal.concurrent.Isolation;
 import io.raftwire.raft.node.internal.runtime.SystemEnvironment;
 import io.raftwire.raft.storage.DiskStorage;
@@ -67,6 +69,7 @@ class CoreArchitectureTest {
   private static final String CLIENT = "io.raftwire.raft.client..";
   private static final String NODE = "io.raftwire.raft.(node|host|admin|catalog)..";
   private static final String INTERNAL = "io.raftwire.raft.(node|host|admin).internal..";
+  private static final String DRIVER = "io.raftwire.raft.internal.driver";
   private static final String ADMIN = "io.raftwire.raft.admin";
   // The package-private classes with which RaftNodeBuilder assembles a node.
   private static final String SINGLE_NODE = ".*[.](SingleGroupHost|DefaultForeignNode)([$].*)?";
@@ -130,6 +133,7 @@ class CoreArchitectureTest {
         .ignoreDependency(
             assignableTo(AbstractRaftBuilder.class).or(belongToAnyOf(AbstractRaftBuilder.class)),
             resideInAPackage(INTERNAL))
+        .ignoreDependency(belongToAnyOf(RaftDriver.class, Commands.class), resideInAPackage(DRIVER))
         .ignoreDependency(belongToAnyOf(RaftAdmin.class), resideInAPackage(INTERNAL))
         .ignoreDependency(nameMatching(SINGLE_NODE), resideInAPackage(INTERNAL))
         .ignoreDependency(belongToAnyOf(RaftClient.class), resideInAPackage(CLIENT))
@@ -145,7 +149,7 @@ class CoreArchitectureTest {
         .resideInAPackage("io.raftwire.raft.internal.rules")
         .should()
         .dependOnClassesThat(
-            resideInAnyPackage(NODE, STORAGE, "io.raftwire.raft.driver", "java.time..", "reactor..")
+            resideInAnyPackage(NODE, STORAGE, "io.raftwire.raft.driver", DRIVER, "java.time..", "reactor..")
                 .or(belongToAnyOf(System.class, Thread.class)))
         .check(CLASSES);
   }
@@ -228,13 +232,13 @@ class CoreArchitectureTest {
   @Test
   void theNodeAndStorageGetTimeThreadsAndRandomnessFromTheEnvironment() {
     noClasses()
-        // These only inspect a thread, to log its stack or to clear its interrupt flag.
+        // Isolation only inspects a thread, or clears its interrupt flag.
         .that(
             resideInAnyPackage(NODE, STORAGE, "io.raftwire.raft.client.internal")
                 .and(
                     not(
                         belongToAnyOf(
-                            SystemEnvironment.class, Isolation.class, ElasticPool.class))))
+                            SystemEnvironment.class, Isolation.class))))
         // It is a client, which runs outside of any node.
         .and()
         .haveNameNotMatching(ADMIN + ".internal.DefaultRaftAdmin")

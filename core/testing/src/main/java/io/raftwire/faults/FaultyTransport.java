@@ -350,6 +350,11 @@ public final class FaultyTransport implements RaftTransport {
     }
 
     @Override
+    public long maxMessageBytes() {
+      return peer.maxMessageBytes();
+    }
+
+    @Override
     public PeerUrls urls() {
       return peer.urls();
     }

@@ -2,11 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.internal;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import reactor.core.scheduler.NonBlocking;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -76,9 +79,17 @@ public final class TransportThreads {
     return onOneThread(task -> new Thread(null, task, name, 0, false));
   }
 
-  /** Like {@link #contextFree}, but {@code block()} fails on the thread instead of deadlocking. */
-  public static Scheduler nonBlocking(String name) {
-    return onOneThread(task -> new NonBlockingThread(task, name));
+  /**
+   * Like {@link #contextFree}, with a scheduler for each number. On their threads, {@code block()}
+   * fails instead of deadlocking.
+   */
+  public static IntFunction<Scheduler> nonBlocking(String name) {
+    ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    Map<String, Scheduler> schedulers = new ConcurrentHashMap<>();
+    return number ->
+        schedulers.computeIfAbsent(
+            number == 0 ? name : name + "-" + number,
+            own -> onOneThread(task -> new NonBlockingThread(task, own), loader));
   }
 
   /** Like {@link #contextFree}, for a thread that only writes a log; see {@link #isWriter}. */
@@ -92,7 +103,10 @@ public final class TransportThreads {
   }
 
   private static Scheduler onOneThread(ThreadFactory threads) {
-    ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    return onOneThread(threads, Thread.currentThread().getContextClassLoader());
+  }
+
+  private static Scheduler onOneThread(ThreadFactory threads, ClassLoader loader) {
     return new ContextFreeScheduler(singleThread(task -> daemon(threads.newThread(task), loader)));
   }
 

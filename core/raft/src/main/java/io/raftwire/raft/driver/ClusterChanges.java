@@ -6,7 +6,6 @@ import static io.raftwire.raftpb.ConfChangeType.ConfChangeAddLearnerNode;
 import static io.raftwire.raftpb.ConfChangeType.ConfChangeAddNode;
 import static io.raftwire.raftpb.ConfChangeType.ConfChangeRemoveNode;
 import static io.raftwire.raftpb.ConfChangeType.ConfChangeUpdateNode;
-import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
@@ -16,8 +15,6 @@ import io.raftwire.raftpb.ConfChange;
 import io.raftwire.raftpb.ConfChangeSingle;
 import io.raftwire.raftpb.ConfChangeType;
 import io.raftwire.raftpb.ConfChangeV2;
-import io.raftwire.raftpb.Entry;
-import io.raftwire.raftpb.EntryType;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
@@ -69,41 +66,7 @@ public final class ClusterChanges {
     return joint.setContext(ByteString.copyFromUtf8(context.toString())).build();
   }
 
-  /**
-   * Returns the first entries of a cluster that one member founds. The others may get only some of
-   * them. With an entry for each founder, they could then take a few founders for all, and form a
-   * second quorum. Here, each incomplete configuration needs the vote of the founding member.
-   */
-  static List<Entry> founding(MemberId self, Map<MemberId, PeerUrls> founders) {
-    PeerUrls.checkDisjoint("founders", founders.values());
-    ConfChange own = addVoter(self, requireNonNull(founders.get(self)));
-    if (founders.size() == 1) {
-      return List.of(entry(own));
-    }
-    ConfChange[] others =
-        new TreeMap<>(founders)
-            .entrySet().stream()
-                .filter(founder -> !founder.getKey().equals(self))
-                .map(founder -> addVoter(founder.getKey(), founder.getValue()))
-                .toArray(ConfChange[]::new);
-    return List.of(entry(own), entry(joint(own, others)), entry(ConfChangeV2.getDefaultInstance()));
-  }
-
-  static Entry entry(ConfChange change) {
-    return Entry.newBuilder()
-        .setType(EntryType.EntryConfChange)
-        .setData(change.toByteString())
-        .build();
-  }
-
-  static Entry entry(ConfChangeV2 change) {
-    return Entry.newBuilder()
-        .setType(EntryType.EntryConfChangeV2)
-        .setData(change.toByteString())
-        .build();
-  }
-
-  static ConfChange change(ConfChangeType type, MemberId id, String urls) {
+  private static ConfChange change(ConfChangeType type, MemberId id, String urls) {
     ConfChange.Builder change = ConfChange.newBuilder().setType(type).setNodeId(id.value());
     return (urls.isEmpty() ? change : change.setContext(ByteString.copyFromUtf8(urls))).build();
   }

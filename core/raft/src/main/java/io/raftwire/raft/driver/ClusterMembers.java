@@ -7,6 +7,7 @@ import static io.raftwire.raftpb.ConfChangeType.ConfChangeUpdateNode;
 import static java.util.stream.Collectors.toMap;
 
 import io.raftwire.CheckReturnValue;
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.Peer;
 import io.raftwire.PeerUrls;
@@ -156,18 +157,33 @@ public final class ClusterMembers {
         });
   }
 
-  /** Returns whether an id is a voter or a learner. */
-  boolean contains(long id) {
+  /**
+   * Returns whether an id is a voter or a learner.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public boolean contains(long id) {
     return configuration.contains(id);
   }
 
-  /** Returns these members with other URLs for some of them. */
-  ClusterMembers withUrls(Map<MemberId, PeerUrls> others) {
+  /**
+   * Returns these members with other URLs for some of them.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public ClusterMembers withUrls(Map<MemberId, PeerUrls> others) {
     return with(configuration, others, Set.of());
   }
 
-  /** Returns whether the leader is about to leave a joint configuration. */
-  boolean isLeavingJoint() {
+  /**
+   * Returns whether the leader is about to leave a joint configuration.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public boolean isLeavingJoint() {
     return configuration.autoLeave();
   }
 
@@ -175,8 +191,10 @@ public final class ClusterMembers {
    * Checks a change before it is proposed. The repetition of one that has taken effect is valid.
    *
    * @throws IllegalArgumentException if it is invalid, or would harm a member
+   * @hidden
    */
-  void check(ConfChangeV2 change) {
+  @InternalApi
+  public void check(ConfChangeV2 change) {
     Changer.apply(configuration, change);
     Map<MemberId, PeerUrls> proposed = ClusterChanges.urls(change);
     for (ConfChangeSingle single : change.getChangesList()) {

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.driver;
 
+import io.raftwire.InternalApi;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,12 +16,18 @@ public final class Command<C, R> {
 
   private final long index;
   private final C value;
-  private final CommandQueue.@Nullable Call<R> call;
+  private final Consumer<@Nullable R> caller;
 
-  Command(long index, C value, CommandQueue.@Nullable Call<R> call) {
+  /**
+   * Only Raftwire creates instances.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public Command(long index, C value, Consumer<@Nullable R> caller) {
     this.index = index;
     this.value = value;
-    this.call = call;
+    this.caller = caller;
   }
 
   /**
@@ -42,8 +50,6 @@ public final class Command<C, R> {
    * @param result must not change afterwards; null completes the caller's {@code Mono} empty
    */
   public void complete(@Nullable R result) {
-    if (call != null) {
-      call.complete(result);
-    }
+    caller.accept(result);
   }
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.driver;
 
+import io.raftwire.InternalApi;
 import io.raftwire.RaftwireException;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +13,13 @@ public final class CommandFailedException extends RaftwireException {
 
   private final boolean indeterminate;
 
-  CommandFailedException(String reason, boolean indeterminate, @Nullable Throwable cause) {
+  /**
+   * Only Raftwire creates instances.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public CommandFailedException(String reason, boolean indeterminate, @Nullable Throwable cause) {
     super(reason + (indeterminate ? "; its outcome is unknown" : "; it has no effect"), cause);
     this.indeterminate = indeterminate;
   }

@@ -6,10 +6,10 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.CheckReturnValue;
+import io.raftwire.raft.internal.driver.CommandQueue;
 import io.raftwire.raftpb.Entry;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import reactor.core.publisher.Mono;
 
@@ -45,13 +45,13 @@ public final class Commands<C, R> {
   public interface Decoder<C> {
     /**
      * Returns the command, or throws if it is invalid. It is called before the command is proposed,
-     * on the subscribing thread, and again in each member's apply stage. A failure there terminates
-     * the member, so the outcome must depend only on the bytes.
+     * on the subscribing thread, and again in each member's apply stage. A failure there stops that
+     * stage with an {@link UpgradeRequiredException}, so the outcome must depend only on the bytes,
+     * and each release must accept all that the earlier ones did.
      */
     C decode(ByteString command) throws Exception;
   }
 
-  private final RaftDriver raft;
   private final Decoder<C> decoder;
   private final CommandQueue<R> queue;
 
@@ -59,7 +59,6 @@ public final class Commands<C, R> {
     if (timeout.compareTo(Duration.ZERO) <= 0) {
       throw new IllegalArgumentException("timeout: " + timeout + " (expected: positive)");
     }
-    this.raft = raft;
     this.decoder = requireNonNull(decoder, "decoder");
     this.queue = raft.useCommands(timeout);
   }
@@ -90,8 +89,9 @@ public final class Commands<C, R> {
    * }</pre>
    *
    * <p>The command waits while there is no leader, while this member has 4 MiB of commands in
-   * flight, and while its apply stage lags by more than an election timeout. The cancellation of
-   * its last subscriber only withdraws a command that still waits. A further subscription
+   * flight, and while its apply stage lags by more than an election timeout. It is refused while
+   * the waiting ones take an eighth of the heap, or 192 MiB. The cancellation of its last
+   * subscriber only withdraws a command that still waits. A further subscription
    *
    * <ul>
    *   <li>joins a pending command, and shares its timeout;
@@ -102,39 +102,34 @@ public final class Commands<C, R> {
    *   <li>after any other indeterminate failure fails in the same way.
    * </ul>
    *
-   * @param command at least 297 bytes below the transport's {@code maxMessageBytes}
+   * @param command at least 297 bytes below the {@code maxMessageBytes} of each member's transport
    * @return a cold {@code Mono}, which emits the result on the driver's thread for results, once
    *     this member has applied the command. It fails with an {@link IllegalArgumentException} if
    *     the command is too large or cannot be decoded. It fails with a {@link
-   *     CommandFailedException} after the timeout, if the driver terminates, or if the result is
-   *     lost because this member has caught up by a snapshot.
+   *     CommandFailedException} after the timeout, if too many commands wait, if the driver
+   *     terminates or stops applying, or if the result is lost because this member has caught up by
+   *     a snapshot.
    */
   @CheckReturnValue
   public Mono<R> propose(ByteString command) {
-    CommandQueue.Call<R> call = queue.newCall(requireNonNull(command, "command"));
-    return Mono.create(
-        sink -> {
-          raft.checkSize(
-              command.size(), CommandEntry.HEADER_BYTES + CommandEntry.BYTES_PER_COMMAND);
-          // In the log, a command that cannot be decoded would stop every member for good.
-          decode(command);
-          raft.submit(() -> queue.subscribe(call, sink));
-          sink.onCancel(() -> raft.submit(() -> call.leave(sink)));
-        });
+    // In the log, a command that cannot be decoded would stop every member's apply stage.
+    return queue.propose(requireNonNull(command, "command"), () -> decode(command));
   }
 
   /**
    * Returns the decoded commands of a call of the apply stage, in the order in which to apply them.
    * The list is empty for a snapshot.
+   *
+   * @throws UpgradeRequiredException if the decoder refuses one of them. Let it pass to the driver.
    */
   public List<Command<C, R>> in(Committed work) {
     List<Command<C, R>> commands = new ArrayList<>(work.commandCount());
     for (Entry entry : work.commands()) {
-      Iterator<CommandQueue.Call<R>> calls = queue.callsOf(entry).iterator();
-      for (ByteString command : CommandEntry.commands(entry)) {
-        commands.add(
-            new Command<>(
-                entry.getIndex(), decode(command), calls.hasNext() ? calls.next() : null));
+      try {
+        commands.addAll(queue.commandsOf(entry, this::decode));
+      } catch (IllegalArgumentException e) {
+        throw new UpgradeRequiredException(
+            "at index " + entry.getIndex() + ", " + e.getMessage(), e.getCause());
       }
     }
     return commands;

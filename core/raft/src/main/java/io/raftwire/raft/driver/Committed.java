@@ -2,16 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.driver;
 
+import io.raftwire.InternalApi;
 import io.raftwire.raft.Checkpoint;
 import io.raftwire.raft.EntryId;
 import io.raftwire.raftpb.Entry;
-import io.raftwire.raftpb.Snapshot;
-import io.raftwire.raftpb.SnapshotMetadata;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Mono;
 
 /**
  * The work for one call of the apply stage: either a snapshot that replaces the state, or the next
@@ -26,32 +24,29 @@ public final class Committed {
   private final EntryId last;
   private final List<Entry> commands;
   private final int commandCount;
-  private final @Nullable Snapshot snapshot;
+  private final @Nullable SnapshotData snapshot;
   private final ClusterMembers members;
-  private final Source source;
+  private final BiFunction<EntryId, ClusterMembers, Checkpoint> checkpoints;
 
-  /** The driver, for what a {@code Committed} computes on demand. */
-  interface Source {
-    Optional<Path> snapshotFile(Snapshot snapshot);
-
-    Mono<Long> compactable(long index, long maxSparedBytes);
-
-    long foundingId();
-  }
-
-  Committed(
+  /**
+   * Only Raftwire creates instances.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public Committed(
       EntryId last,
       List<Entry> commands,
       int commandCount,
-      @Nullable Snapshot snapshot,
+      @Nullable SnapshotData snapshot,
       ClusterMembers members,
-      Source source) {
+      BiFunction<EntryId, ClusterMembers, Checkpoint> checkpoints) {
     this.last = last;
     this.commands = commands;
     this.commandCount = commandCount;
     this.snapshot = snapshot;
     this.members = members;
-    this.source = source;
+    this.checkpoints = checkpoints;
   }
 
   /** Returns the unsigned index that is applied after this work. It rises with each call. */
@@ -59,16 +54,23 @@ public final class Committed {
     return last.index();
   }
 
-  long term() {
+  /**
+   * Returns the term at that index.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public long term() {
     return last.term();
   }
 
-  boolean isSnapshot() {
-    return snapshot != null;
-  }
-
-  /** Returns the number of commands, of which an entry of {@link Commands} has several. */
-  int commandCount() {
+  /**
+   * Returns the number of commands, of which an entry of {@link Commands} has several.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public int commandCount() {
     return commandCount;
   }
 
@@ -84,8 +86,7 @@ public final class Committed {
 
   /** Returns the state that replaces the application's, if this work is a snapshot. */
   public Optional<SnapshotData> snapshot() {
-    return Optional.ofNullable(snapshot)
-        .map(found -> new SnapshotData(found.getData(), source.snapshotFile(found).orElse(null)));
+    return Optional.ofNullable(snapshot);
   }
 
   /** Returns the members as of {@link #index}. */
@@ -95,10 +96,6 @@ public final class Committed {
 
   /** Returns the argument for a storage's {@code createSnapshot}, once this work is applied. */
   public Checkpoint checkpoint() {
-    SnapshotMetadata metadata =
-        members.toSnapshot(index(), last.term()).toBuilder()
-            .setFoundingId(source.foundingId())
-            .build();
-    return new Checkpoint(metadata, bytes -> source.compactable(index(), bytes));
+    return checkpoints.apply(last, members);
   }
 }

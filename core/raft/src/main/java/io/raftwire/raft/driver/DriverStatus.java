@@ -2,19 +2,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.driver;
 
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.raft.RaftStatus;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 
-/** What a {@link RaftDriver} reports to its {@link DriverRecorder} at one tick. Immutable. */
+/**
+ * The state of a {@link RaftDriver} at one tick, as {@link RaftDriver#statuses} and its {@link
+ * DriverRecorder} get it. Immutable.
+ */
 public final class DriverStatus {
 
   /** Whether a member is ready. If there are several reasons why it is not, the first counts. */
   public enum Condition {
     /** The driver has terminated. */
     STOPPED,
+    /**
+     * The algorithm's thread has stood still for the {@linkplain #lifetime lifetime} of its last
+     * status, so the role and the leader are outdated. A recorder never gets this condition.
+     */
+    STALLED,
+    /** This member has stopped applying; see {@link UpgradeRequiredException}. */
+    UPGRADE_REQUIRED,
     /** The save stage hangs, as {@link RaftDriver} defines it. */
     SAVE_STAGE_HANGS,
     /** The apply stage hangs, or the read of the entries that it is to get. */
@@ -26,12 +37,12 @@ public final class DriverStatus {
     NO_LEADER,
     /**
      * The application has yet to restore a snapshot, to apply an entry of the current term, or to
-     * apply what was committed when this member got in contact with the leader. Heartbeats do not
-     * carry that index, so a follower learns of it only with the first append. A member that has
-     * started empty also has this condition until it completes quorums.
+     * apply what was committed when this member got in contact with the leader, or two election
+     * timeouts ago. A member that has started empty also has this condition until it completes
+     * quorums.
      */
     CATCHING_UP,
-    /** This member leads or follows a leader, and its stages proceed. */
+    /** This member is in contact with a leader that has a quorum, and keeps up with it. */
     READY
   }
 
@@ -42,7 +53,13 @@ public final class DriverStatus {
   private final Map<MemberId, Long> lags;
   private final Set<MemberId> senders;
 
-  DriverStatus(
+  /**
+   * Only Raftwire creates instances.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public DriverStatus(
       RaftStatus raft,
       Condition condition,
       Duration lifetime,
@@ -60,6 +77,11 @@ public final class DriverStatus {
   /** Returns the algorithm's status, as {@link RaftDriver#status} does. */
   public RaftStatus raft() {
     return raft;
+  }
+
+  /** Returns whether this member should get traffic: its commands and queries would succeed now. */
+  public boolean ready() {
+    return condition == Condition.READY;
   }
 
   /** Returns whether this member is ready, or why it is not. */

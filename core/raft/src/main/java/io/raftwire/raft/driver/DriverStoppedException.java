@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.driver;
 
+import io.raftwire.InternalApi;
 import io.raftwire.RaftwireException;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,13 @@ public final class DriverStoppedException extends RaftwireException {
 
   private static final long serialVersionUID = 1L;
 
-  DriverStoppedException(@Nullable Throwable cause) {
+  /**
+   * Only Raftwire creates instances.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public DriverStoppedException(@Nullable Throwable cause) {
     super("the Raft driver has " + (cause == null ? "stopped" : "failed: " + cause), cause);
   }
 }

@@ -3,6 +3,7 @@
 package io.raftwire.raft.driver;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.InternalApi;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -20,7 +21,13 @@ public final class SnapshotData {
   private final ByteString inMessage;
   private final @Nullable Path file;
 
-  SnapshotData(ByteString inMessage, @Nullable Path file) {
+  /**
+   * Only Raftwire creates instances.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public SnapshotData(ByteString inMessage, @Nullable Path file) {
     this.inMessage = inMessage;
     this.file = file;
   }

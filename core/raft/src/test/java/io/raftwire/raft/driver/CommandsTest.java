@@ -13,6 +13,7 @@ import io.raftwire.MemberId;
 import io.raftwire.SendOutcome;
 import io.raftwire.raft.MemoryStorage;
 import io.raftwire.raft.driver.VirtualCluster.Member;
+import io.raftwire.raft.internal.driver.CommandEntry;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Message;
 import java.time.Duration;

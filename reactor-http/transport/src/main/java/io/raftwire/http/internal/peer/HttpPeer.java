@@ -121,6 +121,11 @@ public final class HttpPeer extends Remote implements Peer {
   }
 
   @Override
+  public long maxMessageBytes() {
+    return member().maxMessageBytes();
+  }
+
+  @Override
   public Mono<Void> send(Publisher<Message> messages) {
     return sink().send(messages, this::enqueueIfActive, this::lane);
   }

@@ -2,6 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.concurrent;
 
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.util.function.IntUnaryOperator;
+import io.raftwire.raft.node.RaftNode;
+import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.spi.Environment;
 import java.time.Duration;
 import java.util.Map;
@@ -22,11 +27,12 @@ import reactor.core.scheduler.Scheduler;
  *
  * <p>A full heap is the JVM's failure. The shutdown needs memory too, so it may not complete.
  */
-public final class SupervisedEnvironment implements Environment, ElasticPool.Threads {
+public final class SupervisedEnvironment implements Environment {
 
   private static final int MAX_RESULTS_QUEUES = 64;
-  private static final ElasticPool.Limits RESULTS_LIMITS =
-      new ElasticPool.Limits(1, 256, Duration.ofSeconds(1), Duration.ofSeconds(1));
+
+  // The tasks of one turn. With results, Raft starts on the requests of one turn during the next.
+  private static final int MAX_BURST = 64;
 
   // A results task cannot be withdrawn. Reactor's operators ignore theirs after a cancellation.
   private static final Disposable QUEUED = Disposables.never();
@@ -45,7 +51,7 @@ public final class SupervisedEnvironment implements Environment, ElasticPool.Thr
     this.owner = owner;
   }
 
-  @Override
+  /** Returns the name with which log lines start. */
   public String owner() {
     return owner;
   }
@@ -63,7 +69,6 @@ public final class SupervisedEnvironment implements Environment, ElasticPool.Thr
   /**
    * Logs what a subscriber has thrown. A lack of memory may have hit the node's own code instead.
    */
-  @Override
   public void subscriberFailed(Throwable cause) {
     if (cause instanceof OutOfMemoryError) {
       escalate(cause);
@@ -84,7 +89,12 @@ public final class SupervisedEnvironment implements Environment, ElasticPool.Thr
         : thread(pool, worker);
   }
 
-  @Override
+  /** Returns a pool whose threads are the workers of this kind. A task's error terminates the owner. */
+  public ElasticPool newPool(Pool pool, ElasticPool.Limits limits) {
+    return new ElasticPool(new PoolThreads(pool, thread -> thread), pool.name(), limits, null);
+  }
+
+  /** Returns a worker itself, without a queue in front of it. */
   public Scheduler thread(Pool pool, int worker) {
     return supervised(delegate.scheduler(pool, worker));
   }
@@ -142,10 +152,7 @@ public final class SupervisedEnvironment implements Environment, ElasticPool.Thr
     ResultsQueue(int queue) {
       threads =
           new ElasticPool(
-              SupervisedEnvironment.this,
-              Pool.RESULTS,
-              thread -> thread * MAX_RESULTS_QUEUES + queue,
-              RESULTS_LIMITS);
+new PoolThreads(Pool.RESULTS, thread -> thread * MAX_RESULTS_QUEUES + queue), Pool.RESULTS.name(), ElasticPool.SUBSCRIBERS, SupervisedEnvironment.this::subscriberFailed);
     }
 
     @Override
@@ -170,6 +177,46 @@ public final class SupervisedEnvironment implements Environment, ElasticPool.Thr
         @Override
         public void dispose() {}
       };
+    }
+  }
+
+  private final class PoolThreads implements ElasticPool.Threads {
+    private final Pool pool;
+    private final IntUnaryOperator workerOfThread;
+
+    PoolThreads(Pool pool, IntUnaryOperator workerOfThread) {
+      this.pool = pool;
+      this.workerOfThread = workerOfThread;
+    }
+
+    @Override
+    public void start(int thread, Runnable turn) {
+      thread(pool, workerOfThread.applyAsInt(thread)).schedule(turn);
+    }
+
+    @Override
+    public Disposable schedule(Runnable task, long nanos) {
+      return thread(Pool.TIMER, 0).schedule(task, nanos, TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public void log(Consumer<Logger> line) {
+      thread(Pool.RAFT, 0).schedule(() -> line.accept(LoggerFactory.getLogger(RaftNode.class)));
+    }
+
+    @Override
+    public long nanoTime() {
+      return delegate.nanoTime();
+    }
+
+    @Override
+    public int maxBurst() {
+      return limit("pool burst", MAX_BURST);
+    }
+
+    @Override
+    public String owner() {
+      return owner;
     }
   }
 

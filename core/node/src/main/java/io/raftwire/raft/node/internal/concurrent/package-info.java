@@ -1,7 +1,7 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Executors, permits and requests, and the guards that keep a failure of application code from
+ * Queues, permits and requests, and the guards that keep a failure of application code from
  * spreading. They know no other part of the node.
  */
 @NullMarked

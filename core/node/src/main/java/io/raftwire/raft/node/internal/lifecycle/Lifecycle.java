@@ -10,7 +10,7 @@ import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.concurrent.Blocking;
-import io.raftwire.raft.node.internal.concurrent.ElasticPool;
+import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.internal.concurrent.IsolatedSubscriber;
 import io.raftwire.raft.node.internal.concurrent.SupervisedEnvironment;
 import io.raftwire.raft.node.internal.concurrent.Termination;

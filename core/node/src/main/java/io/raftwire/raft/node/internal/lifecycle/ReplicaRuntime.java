@@ -18,7 +18,7 @@ import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.internal.concurrent.Blocking;
-import io.raftwire.raft.node.internal.concurrent.ElasticPool;
+import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.internal.concurrent.IsolatedSubscriber;
 import io.raftwire.raft.node.internal.concurrent.Permits;
 import io.raftwire.raft.node.internal.concurrent.Termination;
@@ -163,10 +163,7 @@ public final class ReplicaRuntime implements Service {
   private ElasticPool newPool(
       Environment.Pool pool, int size, int maxGroups, int timeoutsToWarning) {
     Duration timeout = config.electionTimeout();
-    return new ElasticPool(
-        config.environment(),
-        pool,
-        thread -> thread,
+    return config.environment().newPool(pool,
         new ElasticPool.Limits(
             size,
             Math.max(size, Math.min(maxGroups, MAX_THREADS)),

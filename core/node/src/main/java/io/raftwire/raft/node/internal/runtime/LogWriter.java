@@ -6,7 +6,7 @@ import io.raftwire.RaftwireException;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.Wakeups;
 import io.raftwire.raft.internal.rules.Pace;
-import io.raftwire.raft.node.internal.concurrent.SerialExecutor;
+import io.raftwire.raft.internal.concurrent.SerialExecutor;
 import io.raftwire.raft.node.internal.concurrent.Termination;
 import io.raftwire.raft.node.spi.DirectoryLock;
 import io.raftwire.raft.node.spi.Environment;

@@ -4,7 +4,7 @@ package io.raftwire.raft.node.internal.runtime;
 
 import io.raftwire.internal.Wakeups;
 import io.raftwire.raft.node.internal.concurrent.Isolation;
-import io.raftwire.raft.node.internal.concurrent.SerialExecutor;
+import io.raftwire.raft.internal.concurrent.SerialExecutor;
 import io.raftwire.raft.node.spi.Environment;
 import java.util.ArrayDeque;
 import java.util.Queue;

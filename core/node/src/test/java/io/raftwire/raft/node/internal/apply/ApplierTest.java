@@ -2,6 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.apply;
 
+import org.slf4j.Logger;
+import java.util.function.Consumer;
+import java.util.concurrent.TimeUnit;
+import reactor.core.Disposable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -20,7 +24,7 @@ import io.raftwire.raft.node.SlowSubscriberException;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.LoggedLines;
 import io.raftwire.raft.node.internal.TestReplica;
-import io.raftwire.raft.node.internal.concurrent.ElasticPool;
+import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.internal.concurrent.Request;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
@@ -85,9 +89,7 @@ class ApplierTest {
   private final ElasticPool pool =
       new ElasticPool(
           new ManualThreads(),
-          Environment.Pool.APPLY,
-          thread -> thread,
-          new ElasticPool.Limits(2, 2, Duration.ofDays(1), Duration.ofDays(1)));
+          "APPLY", new ElasticPool.Limits(2, 2, Duration.ofDays(1), Duration.ofDays(1)), null);
   private final ApplyPace pace = new ApplyPace();
   private final List<String> events = new ArrayList<>();
   // What happens within a call, by its event.
@@ -1086,29 +1088,16 @@ class ApplierTest {
 
   /** Queues each task of the apply pool as a turn. */
   private final class ManualThreads implements ElasticPool.Threads {
-    @Override
-    public Scheduler thread(Environment.Pool kind, int worker) {
-      return kind == Environment.Pool.APPLY ? Schedulers.fromExecutor(turns::add) : replica.timers;
-    }
+    @Override public void start(int thread, Runnable turn) { turns.add(turn); }
 
-    @Override
-    public long nanoTime() {
-      return replica.nanoTime();
-    }
+@Override public Disposable schedule(Runnable task, long nanos) { return replica.timers.schedule(task, nanos, TimeUnit.NANOSECONDS); }
 
-    @Override
-    public int limit(String name, int usual) {
-      return 1;
-    }
+@Override public void log(Consumer<Logger> line) {}
 
-    @Override
-    public String owner() {
-      return "test";
-    }
+@Override public long nanoTime() { return replica.nanoTime(); }
 
-    @Override
-    public void subscriberFailed(Throwable cause) {
-      throw new AssertionError(cause);
-    }
-  }
+@Override public int maxBurst() { return 1; }
+
+@Override public String owner() { return "test"; }
+}
 }

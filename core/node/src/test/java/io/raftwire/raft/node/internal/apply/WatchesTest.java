@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.internal.TestReplica;
-import io.raftwire.raft.node.internal.concurrent.SerialExecutor;
+import io.raftwire.raft.internal.concurrent.SerialExecutor;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;

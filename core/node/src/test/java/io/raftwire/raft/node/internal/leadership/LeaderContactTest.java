@@ -11,7 +11,7 @@ import io.raftwire.raft.node.internal.NodeContexts;
 import io.raftwire.raft.node.internal.TestPeers;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.apply.Applier;
-import io.raftwire.raft.node.internal.concurrent.ElasticPool;
+import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.internal.log.Divergence;
 import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
@@ -215,10 +215,7 @@ class LeaderContactTest {
     return new Applier<>(
         replica.node,
         new Applier.Threads(
-            new ElasticPool(
-                replica.node.settings().environment(),
-                Environment.Pool.APPLY,
-                thread -> 0,
+            replica.node.settings().environment().newPool(Environment.Pool.APPLY,
                 new ElasticPool.Limits(1, 1, Duration.ofDays(1), Duration.ofDays(1))),
             Runnable::run,
             Runnable::run),

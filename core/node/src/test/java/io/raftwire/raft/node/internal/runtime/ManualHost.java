@@ -12,7 +12,7 @@ import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.NodeContexts;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.apply.Applier;
-import io.raftwire.raft.node.internal.concurrent.ElasticPool;
+import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.internal.concurrent.SupervisedEnvironment;
 import io.raftwire.raft.node.internal.peers.HostTransport;
 import io.raftwire.raft.node.internal.proto.MemberReport;
@@ -147,10 +147,7 @@ public final class ManualHost implements Environment {
     return new Applier<>(
         node,
         new Applier.Threads(
-            new ElasticPool(
-                config.environment(),
-                Pool.APPLY,
-                thread -> 0,
+            config.environment().newPool(Pool.APPLY,
                 new ElasticPool.Limits(1, 1, never, never)),
             executor(Pool.SNAPSHOT),
             Runnable::run),

@@ -2,13 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.runtime;
 
+import org.slf4j.Logger;
+import java.util.function.Consumer;
+import java.util.concurrent.TimeUnit;
+import reactor.core.Disposable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.internal.Wakeups;
 import io.raftwire.raft.node.internal.NodeContexts;
 import io.raftwire.raft.node.internal.TestReplica;
-import io.raftwire.raft.node.internal.concurrent.ElasticPool;
-import io.raftwire.raft.node.internal.concurrent.SerialExecutor;
+import io.raftwire.raft.internal.concurrent.ElasticPool;
+import io.raftwire.raft.internal.concurrent.SerialExecutor;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -32,7 +36,7 @@ class RaftWorkerTest implements ElasticPool.Threads {
   private final Queue<Runnable> logThread = new ArrayDeque<>();
   private final Queue<Runnable> applyThread = new ArrayDeque<>();
   private final ElasticPool pool =
-      new ElasticPool(this, Pool.APPLY, n -> n, new ElasticPool.Limits(1, 1, SECOND, SECOND));
+      new ElasticPool(this, "APPLY", new ElasticPool.Limits(1, 1, SECOND, SECOND), null);
   private final List<Throwable> errors = new ArrayList<>();
 
   @Test
@@ -129,28 +133,15 @@ class RaftWorkerTest implements ElasticPool.Threads {
     assertThat(errors).containsExactly(error);
   }
 
-  @Override
-  public Scheduler thread(Pool pool, int number) {
-    return pool == Pool.APPLY ? Schedulers.fromExecutor(applyThread::add) : replica.timers;
-  }
+  @Override public void start(int thread, Runnable turn) { applyThread.add(turn); }
 
-  @Override
-  public long nanoTime() {
-    return replica.nanoTime();
-  }
+@Override public Disposable schedule(Runnable task, long nanos) { return replica.timers.schedule(task, nanos, TimeUnit.NANOSECONDS); }
 
-  @Override
-  public int limit(String name, int usual) {
-    return usual;
-  }
+@Override public void log(Consumer<Logger> line) {}
 
-  @Override
-  public String owner() {
-    return "host";
-  }
+@Override public long nanoTime() { return replica.nanoTime(); }
 
-  @Override
-  public void subscriberFailed(Throwable cause) {
-    errors.add(cause);
-  }
+@Override public int maxBurst() { return 64; }
+
+@Override public String owner() { return "host"; }
 }

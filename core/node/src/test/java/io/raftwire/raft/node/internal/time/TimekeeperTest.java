@@ -13,7 +13,7 @@ import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.apply.Applier;
-import io.raftwire.raft.node.internal.concurrent.ElasticPool;
+import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.internal.peers.HostTransport;
 import io.raftwire.raft.node.internal.peers.KnownUrls;
 import io.raftwire.raft.node.internal.peers.Peers;
@@ -69,10 +69,7 @@ class TimekeeperTest implements StateMachine<Long, Long> {
       new Applier<>(
           replica.node,
           new Applier.Threads(
-              new ElasticPool(
-                  config.environment(),
-                  Environment.Pool.APPLY,
-                  thread -> 0,
+              config.environment().newPool(Environment.Pool.APPLY,
                   new ElasticPool.Limits(1, 1, Duration.ofDays(1), Duration.ofDays(1))),
               Runnable::run,
               Runnable::run),

@@ -1,0 +1,71 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.internal.driver;
+
+import io.raftwire.raft.RaftConfig;
+import io.raftwire.raftpb.Message;
+import java.util.concurrent.Executor;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.SignalType;
+import reactor.core.publisher.Sinks;
+
+/**
+ * Emits the outgoing messages. Except for {@link #flux}, only the driver's tasks use this class.
+ */
+final class MessageStage {
+
+  private final Sinks.Many<Message> sink = Sinks.many().multicast().directBestEffort();
+  private final StallTimer timer;
+  private final Executor tasks;
+  private final Executor signals;
+  private final Runnable terminate;
+
+  // Whether no subscriber took the last message. A sole voter has no messages, and so needs none.
+  private volatile boolean missed;
+  private boolean closed;
+
+  /**
+   * Creates a stage without a subscriber.
+   *
+   * @param signals completes the subscribers
+   * @param terminate runs as a task when the last subscriber has cancelled
+   */
+  MessageStage(RaftConfig config, Executor tasks, Executor signals, Runnable terminate) {
+    this.timer = new StallTimer(config, "messages()");
+    this.tasks = tasks;
+    this.signals = signals;
+    this.terminate = terminate;
+  }
+
+  Flux<Message> flux() {
+    return sink.asFlux()
+        .doOnRequest(count -> missed = false)
+        .doFinally(
+            signal -> {
+              if (signal == SignalType.CANCEL && sink.currentSubscriberCount() == 0) {
+                tasks.execute(terminate);
+              }
+            });
+  }
+
+  /** Emits a message, and returns whether a subscriber took it. */
+  boolean send(Message message) {
+    // After the close, an emission could collide with the completion, which would then be lost.
+    boolean taken = !closed && sink.tryEmitNext(message).isSuccess();
+    missed = !taken;
+    return taken;
+  }
+
+  void tick() {
+    timer.tick(missed && !closed ? "had no subscriber with demand" : null);
+  }
+
+  boolean hangs() {
+    return timer.hangs();
+  }
+
+  void close() {
+    closed = true;
+    signals.execute(sink::tryEmitComplete);
+  }
+}
