@@ -3,8 +3,8 @@
 package io.raftwire.raft.node.internal.apply;
 
 import io.raftwire.raft.client.RequestException;
-import io.raftwire.raft.node.internal.concurrent.Isolation;
 import io.raftwire.raft.internal.concurrent.SerialExecutor;
+import io.raftwire.raft.node.internal.concurrent.Isolation;
 import io.raftwire.raft.node.internal.runtime.NodeContext;
 import io.raftwire.raft.node.spi.Environment;
 import java.util.Collections;

@@ -2,9 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.concurrent;
 
-import io.raftwire.raft.internal.concurrent.ElasticPool;
-import io.raftwire.raft.internal.concurrent.SerialExecutor;
 import io.raftwire.internal.Wakeups;
+import io.raftwire.raft.internal.concurrent.SerialExecutor;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

@@ -2,19 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.concurrent;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.function.IntUnaryOperator;
-import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.internal.concurrent.ElasticPool;
+import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.spi.Environment;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
 import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.scheduler.Scheduler;
@@ -89,7 +88,9 @@ public final class SupervisedEnvironment implements Environment {
         : thread(pool, worker);
   }
 
-  /** Returns a pool whose threads are the workers of this kind. A task's error terminates the owner. */
+  /**
+   * Returns a pool whose threads are the workers of this kind. A task's error terminates the owner.
+   */
   public ElasticPool newPool(Pool pool, ElasticPool.Limits limits) {
     return new ElasticPool(new PoolThreads(pool, thread -> thread), pool.name(), limits, null);
   }
@@ -152,7 +153,10 @@ public final class SupervisedEnvironment implements Environment {
     ResultsQueue(int queue) {
       threads =
           new ElasticPool(
-new PoolThreads(Pool.RESULTS, thread -> thread * MAX_RESULTS_QUEUES + queue), Pool.RESULTS.name(), ElasticPool.SUBSCRIBERS, SupervisedEnvironment.this::subscriberFailed);
+              new PoolThreads(Pool.RESULTS, thread -> thread * MAX_RESULTS_QUEUES + queue),
+              Pool.RESULTS.name(),
+              ElasticPool.SUBSCRIBERS,
+              SupervisedEnvironment.this::subscriberFailed);
     }
 
     @Override

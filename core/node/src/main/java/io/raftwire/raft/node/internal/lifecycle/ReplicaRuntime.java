@@ -16,9 +16,9 @@ import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.linkage.Linkage;
 import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.internal.concurrent.Blocking;
-import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.internal.concurrent.IsolatedSubscriber;
 import io.raftwire.raft.node.internal.concurrent.Permits;
 import io.raftwire.raft.node.internal.concurrent.Termination;
@@ -163,12 +163,15 @@ public final class ReplicaRuntime implements Service {
   private ElasticPool newPool(
       Environment.Pool pool, int size, int maxGroups, int timeoutsToWarning) {
     Duration timeout = config.electionTimeout();
-    return config.environment().newPool(pool,
-        new ElasticPool.Limits(
-            size,
-            Math.max(size, Math.min(maxGroups, MAX_THREADS)),
-            timeout.dividedBy(2),
-            timeout.multipliedBy(timeoutsToWarning)));
+    return config
+        .environment()
+        .newPool(
+            pool,
+            new ElasticPool.Limits(
+                size,
+                Math.max(size, Math.min(maxGroups, MAX_THREADS)),
+                timeout.dividedBy(2),
+                timeout.multipliedBy(timeoutsToWarning)));
   }
 
   // ---- parts

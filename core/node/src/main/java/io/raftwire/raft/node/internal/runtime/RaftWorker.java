@@ -3,8 +3,8 @@
 package io.raftwire.raft.node.internal.runtime;
 
 import io.raftwire.internal.Wakeups;
-import io.raftwire.raft.node.internal.concurrent.Isolation;
 import io.raftwire.raft.internal.concurrent.SerialExecutor;
+import io.raftwire.raft.node.internal.concurrent.Isolation;
 import io.raftwire.raft.node.spi.Environment;
 import java.util.ArrayDeque;
 import java.util.Queue;

@@ -3,8 +3,8 @@
 package io.raftwire.raft.node.internal.runtime;
 
 import io.raftwire.internal.ContextFreeScheduler;
-import io.raftwire.raft.node.internal.concurrent.Isolation;
 import io.raftwire.raft.internal.concurrent.SerialExecutor;
+import io.raftwire.raft.node.internal.concurrent.Isolation;
 import io.raftwire.raft.node.spi.Environment;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandleProxies;

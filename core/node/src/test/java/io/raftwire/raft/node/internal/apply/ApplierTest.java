@@ -2,10 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.apply;
 
-import org.slf4j.Logger;
-import java.util.function.Consumer;
-import java.util.concurrent.TimeUnit;
-import reactor.core.Disposable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -15,6 +11,7 @@ import io.raftwire.internal.Wakeups;
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.CommandRejectedException;
+import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.Applied;
 import io.raftwire.raft.node.DurableStateMachine;
 import io.raftwire.raft.node.Members;
@@ -24,7 +21,6 @@ import io.raftwire.raft.node.SlowSubscriberException;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.LoggedLines;
 import io.raftwire.raft.node.internal.TestReplica;
-import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.internal.concurrent.Request;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
@@ -39,7 +35,6 @@ import io.raftwire.raft.node.internal.session.SessionBudget;
 import io.raftwire.raft.node.internal.session.SessionCommand;
 import io.raftwire.raft.node.internal.session.Sessions;
 import io.raftwire.raft.node.internal.time.Timestamps;
-import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.RaftEntryListener;
 import io.raftwire.raft.storage.internal.file.CorruptedDataException;
 import io.raftwire.raft.storage.internal.snapshot.SnapshotDirectory;
@@ -57,6 +52,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,10 +61,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.Logger;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Schedulers;
 import reactor.test.subscriber.TestSubscriber;
 
 /**
@@ -89,7 +86,9 @@ class ApplierTest {
   private final ElasticPool pool =
       new ElasticPool(
           new ManualThreads(),
-          "APPLY", new ElasticPool.Limits(2, 2, Duration.ofDays(1), Duration.ofDays(1)), null);
+          "APPLY",
+          new ElasticPool.Limits(2, 2, Duration.ofDays(1), Duration.ofDays(1)),
+          null);
   private final ApplyPace pace = new ApplyPace();
   private final List<String> events = new ArrayList<>();
   // What happens within a call, by its event.
@@ -1088,16 +1087,32 @@ class ApplierTest {
 
   /** Queues each task of the apply pool as a turn. */
   private final class ManualThreads implements ElasticPool.Threads {
-    @Override public void start(int thread, Runnable turn) { turns.add(turn); }
+    @Override
+    public void start(int thread, Runnable turn) {
+      turns.add(turn);
+    }
 
-@Override public Disposable schedule(Runnable task, long nanos) { return replica.timers.schedule(task, nanos, TimeUnit.NANOSECONDS); }
+    @Override
+    public Disposable schedule(Runnable task, long nanos) {
+      return replica.timers.schedule(task, nanos, TimeUnit.NANOSECONDS);
+    }
 
-@Override public void log(Consumer<Logger> line) {}
+    @Override
+    public void log(Consumer<Logger> line) {}
 
-@Override public long nanoTime() { return replica.nanoTime(); }
+    @Override
+    public long nanoTime() {
+      return replica.nanoTime();
+    }
 
-@Override public int maxBurst() { return 1; }
+    @Override
+    public int maxBurst() {
+      return 1;
+    }
 
-@Override public String owner() { return "test"; }
-}
+    @Override
+    public String owner() {
+      return "test";
+    }
+  }
 }

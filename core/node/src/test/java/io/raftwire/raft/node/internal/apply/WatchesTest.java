@@ -5,8 +5,8 @@ package io.raftwire.raft.node.internal.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.raft.client.RequestException;
-import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.internal.concurrent.SerialExecutor;
+import io.raftwire.raft.node.internal.TestReplica;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.NodeContexts;
 import io.raftwire.raft.node.internal.TestPeers;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.apply.Applier;
-import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.internal.log.Divergence;
 import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
@@ -215,8 +215,13 @@ class LeaderContactTest {
     return new Applier<>(
         replica.node,
         new Applier.Threads(
-            replica.node.settings().environment().newPool(Environment.Pool.APPLY,
-                new ElasticPool.Limits(1, 1, Duration.ofDays(1), Duration.ofDays(1))),
+            replica
+                .node
+                .settings()
+                .environment()
+                .newPool(
+                    Environment.Pool.APPLY,
+                    new ElasticPool.Limits(1, 1, Duration.ofDays(1), Duration.ofDays(1))),
             Runnable::run,
             Runnable::run),
         new SessionBudget(replica.node, memory, new LogLimiter()),

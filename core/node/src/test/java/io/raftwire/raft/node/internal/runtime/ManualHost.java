@@ -8,11 +8,11 @@ import com.google.protobuf.TextFormat;
 import io.raftwire.MemberId;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.NodeContexts;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.apply.Applier;
-import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.internal.concurrent.SupervisedEnvironment;
 import io.raftwire.raft.node.internal.peers.HostTransport;
 import io.raftwire.raft.node.internal.proto.MemberReport;
@@ -147,8 +147,7 @@ public final class ManualHost implements Environment {
     return new Applier<>(
         node,
         new Applier.Threads(
-            config.environment().newPool(Pool.APPLY,
-                new ElasticPool.Limits(1, 1, never, never)),
+            config.environment().newPool(Pool.APPLY, new ElasticPool.Limits(1, 1, never, never)),
             executor(Pool.SNAPSHOT),
             Runnable::run),
         new SessionBudget(node, memory, new LogLimiter()),

@@ -2,27 +2,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.runtime;
 
-import org.slf4j.Logger;
-import java.util.function.Consumer;
-import java.util.concurrent.TimeUnit;
-import reactor.core.Disposable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.internal.Wakeups;
-import io.raftwire.raft.node.internal.NodeContexts;
-import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.internal.concurrent.SerialExecutor;
-import io.raftwire.raft.node.spi.Environment.Pool;
+import io.raftwire.raft.node.internal.NodeContexts;
+import io.raftwire.raft.node.internal.TestReplica;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Schedulers;
+import org.slf4j.Logger;
+import reactor.core.Disposable;
 
 /** The bursts, and when they wake other threads, which only a busy host's rate would show. */
 class RaftWorkerTest implements ElasticPool.Threads {
@@ -133,15 +130,31 @@ class RaftWorkerTest implements ElasticPool.Threads {
     assertThat(errors).containsExactly(error);
   }
 
-  @Override public void start(int thread, Runnable turn) { applyThread.add(turn); }
+  @Override
+  public void start(int thread, Runnable turn) {
+    applyThread.add(turn);
+  }
 
-@Override public Disposable schedule(Runnable task, long nanos) { return replica.timers.schedule(task, nanos, TimeUnit.NANOSECONDS); }
+  @Override
+  public Disposable schedule(Runnable task, long nanos) {
+    return replica.timers.schedule(task, nanos, TimeUnit.NANOSECONDS);
+  }
 
-@Override public void log(Consumer<Logger> line) {}
+  @Override
+  public void log(Consumer<Logger> line) {}
 
-@Override public long nanoTime() { return replica.nanoTime(); }
+  @Override
+  public long nanoTime() {
+    return replica.nanoTime();
+  }
 
-@Override public int maxBurst() { return 64; }
+  @Override
+  public int maxBurst() {
+    return 64;
+  }
 
-@Override public String owner() { return "host"; }
+  @Override
+  public String owner() {
+    return "host";
+  }
 }

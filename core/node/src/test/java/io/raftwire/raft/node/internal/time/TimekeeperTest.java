@@ -8,12 +8,12 @@ import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.apply.Applier;
-import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.internal.peers.HostTransport;
 import io.raftwire.raft.node.internal.peers.KnownUrls;
 import io.raftwire.raft.node.internal.peers.Peers;
@@ -69,8 +69,11 @@ class TimekeeperTest implements StateMachine<Long, Long> {
       new Applier<>(
           replica.node,
           new Applier.Threads(
-              config.environment().newPool(Environment.Pool.APPLY,
-                  new ElasticPool.Limits(1, 1, Duration.ofDays(1), Duration.ofDays(1))),
+              config
+                  .environment()
+                  .newPool(
+                      Environment.Pool.APPLY,
+                      new ElasticPool.Limits(1, 1, Duration.ofDays(1), Duration.ofDays(1))),
               Runnable::run,
               Runnable::run),
           new SessionBudget(replica.node, new HostMemory(config, () -> 1), new LogLimiter()),
