@@ -276,8 +276,8 @@ public final class RaftDriver implements Raft {
    * Each subscription proposes it again, so a {@code retry} repeats a change that was lost.
    *
    * <p>This member first asks the voters that the change would leave. Unless a quorum of them
-   * responds within two election timeouts, it refuses the change. A sole voter accepts a second one
-   * that has not started, but proposes it only once that runs, and only until a further change.
+   * responds within two election timeouts, it refuses the change. A sole voter accepts a new one
+   * that has not started, but proposes it only once that responds.
    *
    * @return as {@link #propose}. The change has succeeded when {@link #members} shows it. Fails
    *     with an {@link IllegalArgumentException} if the members that this one knows do not allow

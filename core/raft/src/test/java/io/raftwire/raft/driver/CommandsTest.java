@@ -150,6 +150,20 @@ class CommandsTest {
   }
 
   @Test
+  void aCommandThatASnapshotHasCoveredFailsSoonWithinTheTerm() {
+    Member leader = cluster.elect(3);
+    cluster.lost = message -> message.getTo() == 3 && message.getType() == MsgApp;
+    var result = propose(cluster.get(3), "covered");
+    cluster.get(3).partitioned = true;
+    cluster.pass(2_500);
+    leader.snapshot().block();
+    cluster.lost = message -> false;
+    cluster.get(3).partitioned = false;
+    cluster.pass(2_000);
+    assertFailed(result, true, "a snapshot may include the command");
+  }
+
+  @Test
   void aTimeoutSaysWhetherTheCommandMayBeApplied() {
     Member leader = cluster.elect(3);
     leader.partitioned = true;

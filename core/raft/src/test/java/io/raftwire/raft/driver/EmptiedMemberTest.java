@@ -271,7 +271,8 @@ class EmptiedMemberTest {
   void aDeadVoterIsReplacedByOneThatStartsLate() {
     Member leader = cluster.elect(3);
     cluster.get(3).stop();
-    leader.raft.proposeConfChange(ClusterChanges.addVoter(MemberId.of(4), url(4))).block();
+    leader.raft.proposeConfChange(ClusterChanges.remove(MemberId.of(3))).block();
+    leader.raft.proposeConfChange(ClusterChanges.addVoter(MemberId.of(4), url(4))).subscribe();
     cluster.pass(10_000);
     assertCommits(cluster.get(4).start(), 1);
   }
@@ -292,7 +293,10 @@ class EmptiedMemberTest {
   void theLeadershipGoesToAMemberThatMayLead() {
     cluster.get(2).partitioned = true;
     Member leader = cluster.elect(3);
-    cluster.lost = message -> message.getFrom() == 3 && message.getTo() == 2;
+    cluster.lost =
+        message ->
+            message.getTo() == 2
+                && (message.getFrom() == 3 || message.getType() == MessageType.MsgReadIndexResp);
     cluster.get(2).partitioned = false;
     cluster.pass(500);
     leader.raft.transferLeadership().subscribe();

@@ -537,7 +537,7 @@ class RaftDriverTest {
     leader.raft.bind(new MemoryTransport());
     StepVerifier.create(leader.raft.propose(ByteString.copyFrom(new byte[16 << 20])))
         .verifyErrorMessage(
-            "size of the proposal: 16777216 (expected: 1 to 16776960 bytes, by maxMessageBytes of the transport)");
+            "size of the proposal: 16777216 (expected: 1 to 16776960 bytes, by maxMessageBytes of the transport of member 1)");
     StepVerifier.create(leader.raft.propose(ByteString.EMPTY))
         .verifyError(IllegalArgumentException.class);
     leader.write(1);

@@ -133,6 +133,7 @@ final class VirtualCluster {
     Commands<String, Long> commands;
     final List<String> values = new ArrayList<>();
     CompletableFuture<Void> running;
+    Commands.Decoder<String> decoder = ByteString::toStringUtf8;
     long count;
     int restores;
 
@@ -159,7 +160,7 @@ final class VirtualCluster {
               .config(config -> config.electionJitter(bound -> 2 * (int) id.value() - 1))
               .config(settings);
       raft = builder.build();
-      commands = usesCommands ? Commands.create(raft, bytes -> bytes.toStringUtf8()) : null;
+      commands = usesCommands ? Commands.create(raft, decoder) : null;
       count = 0;
       running =
           Mono.when(

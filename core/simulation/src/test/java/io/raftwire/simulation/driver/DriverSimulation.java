@@ -68,6 +68,7 @@ final class DriverSimulation {
     PROMOTION,
     JOINT,
     INVALID_CHANGE,
+    CHANGE_WITHOUT_QUORUM,
     REMOVED_LEADER,
     STOPPED_AS_REMOVED,
     EMPTIED_DURING_FOUNDING,
@@ -326,7 +327,14 @@ final class DriverSimulation {
 
   boolean isInvalidChange(Throwable error) {
     count(Probe.INVALID_CHANGE, error instanceof IllegalArgumentException);
-    return error instanceof IllegalArgumentException;
+    return error instanceof IllegalArgumentException || isRefusedForItsQuorum(error);
+  }
+
+  private boolean isRefusedForItsQuorum(Throwable error) {
+    boolean refused =
+        error instanceof IllegalStateException && error.getMessage().contains("lose the quorum");
+    count(Probe.CHANGE_WITHOUT_QUORUM, refused);
+    return refused;
   }
 
   private MemberId launch(MemberId id) {

@@ -117,7 +117,7 @@ final class ProposalQueue {
       probe = null;
       transport.invite(ClusterMembers.EMPTY);
     } else if (probe != null) {
-      probe.tick(transport);
+      probe.tick();
       ask(probe);
     }
     probing = false;
@@ -161,6 +161,7 @@ final class ProposalQueue {
     }
     if (probe == null || !probe.proposal.equals(proposal)) {
       probe = new VoterProbe(proposal, config, members, proposed);
+      transport.invite(proposed);
       ask(probe);
     }
     probing = true;
@@ -172,22 +173,25 @@ final class ProposalQueue {
       probe = null;
       return propose(changes, proposal);
     }
+    if (current.addsSecondVoter() && proposal.isAwaited()) {
+      log.info(
+          "{}: adds the voters {} once they respond", MemberId.of(config.id()), current.missing());
+      proposal.settle(MonoSink::success);
+    }
     if (!current.hasExpired()) {
       return false;
     }
-    if (!current.addsSecondVoter() || changes.size() > 1) {
-      IllegalStateException refusal = current.refusal();
-      log.warn("{}: {}", MemberId.of(config.id()), refusal.getMessage());
-      return refuse(proposal, refusal);
+    if (current.addsSecondVoter()) {
+      // It is accepted, so it only lets the other changes go first. A retry takes its place.
+      Message change = requireNonNull(changes.remove(proposal));
+      if (!changes.containsValue(change)) {
+        changes.put(proposal, change);
+      }
+      return false;
     }
-    if (proposal.isAwaited()) {
-      log.info(
-          "{}: adds the voters {} once they run, unless another change comes first",
-          MemberId.of(config.id()),
-          current.missing());
-      proposal.settle(MonoSink::success);
-    }
-    return false;
+    IllegalStateException refusal = current.refusal();
+    log.warn("{}: {}", MemberId.of(config.id()), refusal.getMessage());
+    return refuse(proposal, refusal);
   }
 
   private boolean refuse(SharedProposal<Void> change, Throwable cause) {

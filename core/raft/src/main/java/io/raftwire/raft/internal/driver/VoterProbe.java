@@ -46,14 +46,9 @@ final class VoterProbe {
     responded.add(config.id());
   }
 
-  /**
-   * Returns the voters to ask. At first those are only the members, which suffice for most changes.
-   */
+  /** Returns the voters to ask. */
   List<MemberId> missing() {
-    return proposed.voters().stream()
-        .filter(
-            id -> !responded.contains(id.value()) && (ticks > 0 || present.contains(id.value())))
-        .toList();
+    return proposed.voters().stream().filter(id -> !responded.contains(id.value())).toList();
   }
 
   void received(Message message) {
@@ -62,11 +57,8 @@ final class VoterProbe {
     }
   }
 
-  /** Counts a tick. The first one connects the voters that are no members yet. */
-  void tick(BoundTransport transport) {
-    if (++ticks == 1) {
-      transport.invite(proposed);
-    }
+  void tick() {
+    ticks++;
   }
 
   boolean hasQuorum() {
@@ -78,7 +70,7 @@ final class VoterProbe {
     return ticks > maxTicks;
   }
 
-  /** Returns whether a sole voter adds a new one, which etcd's operators start only afterwards. */
+  /** Returns whether a sole voter adds a new one, which is often started only afterwards. */
   boolean addsSecondVoter() {
     return present.voters().size() == 1
         && missing().stream().noneMatch(id -> present.contains(id.value()));
