@@ -270,6 +270,7 @@ class ComposedShutdownTest {
       }
     }
 
+    assertThat(readiness()).isEqualTo(503);
     URI init = URI.create("http://127.0.0.1:" + webPort + "/init");
     HttpRequest request = HttpRequest.newBuilder(init).POST(BodyPublishers.noBody()).build();
     assertThat(HTTP.send(request, BodyHandlers.discarding()).statusCode()).isEqualTo(200);
@@ -284,6 +285,11 @@ class ComposedShutdownTest {
     founder.transferLeadership(MemberId.of(1)).block();
     eventually().until(() -> members.stream().allMatch(member -> member.leader() == 1));
     members.forEach(member -> member.add(0).block());
+    eventually().until(() -> readiness() == 200);
+  }
+
+  private int readiness() throws Exception {
+    return HTTP.send(get("/ready"), BodyHandlers.discarding()).statusCode();
   }
 
   /** Returns once the handler has the request. */

@@ -89,6 +89,7 @@ class ComposedServiceTest {
     PeerUrls url = PeerUrls.of(Ports.freeUrl());
     Consumer<RaftHttpConfig.Builder> http = config -> config.listenUrls(url);
     Predicate<MemberId> removed = member -> false;
+    int maxMessageBytes = 1 << 20;
     DiskStorage storage;
     RaftHttpTransport transport;
     RaftDriver raft;
@@ -104,7 +105,7 @@ class ComposedServiceTest {
     Member start() {
       storage = DiskStorage.open(directory.resolve("" + id), id, CLUSTER).block();
       RaftHttpConfig.Builder config = RaftHttpConfig.builder(id, CLUSTER);
-      http.accept(config.snapshotStore(storage.snapshotStore()).maxMessageBytes(1 << 20));
+      http.accept(config.snapshotStore(storage.snapshotStore()).maxMessageBytes(maxMessageBytes));
       transport = RaftHttpTransport.create(config.build());
       transport.removedMembers(removed);
       RaftDriver.Builder driver =
@@ -222,6 +223,42 @@ class ComposedServiceTest {
       member.start();
     }
     assertThat(three.start().read()).isEqualTo("moved");
+  }
+
+  @Test
+  void aVoterIsAddedBesideADeadOneOnlyOnceItRuns() {
+    Member four = new Member(4);
+    ConfChange change = ClusterChanges.addVoter(four.id, four.url);
+    for (Member proposer : List.of(one, two)) {
+      assertThatThrownBy(() -> proposer.raft.proposeConfChange(change).block())
+          .hasMessageContaining("would lose the quorum");
+      until(() -> proposer.transport.findPeer(four.id).isEmpty());
+    }
+    one.write("second");
+
+    four.start();
+    until(
+        () ->
+            two.raft
+                .proposeConfChange(change)
+                .then(two.raft.members().any(now -> now.voters().size() == 4))
+                .timeout(Duration.ofSeconds(10))
+                .onErrorReturn(false)
+                .block());
+    four.write("third");
+  }
+
+  @Test
+  void aProposalThatAnotherMemberCannotReceiveIsRefused() {
+    one.stop();
+    one.maxMessageBytes = 4 << 20;
+    one.start().write("second");
+    until(() -> one.transport.peer(two.id).maxMessageBytes() == two.maxMessageBytes);
+
+    assertThatThrownBy(() -> one.raft.propose(ByteString.copyFrom(new byte[2 << 20])).block())
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("maxMessageBytes of the transport of member 2");
+    one.write("third");
   }
 
   @Test
