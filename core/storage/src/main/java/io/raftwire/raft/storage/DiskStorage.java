@@ -23,6 +23,7 @@ import io.raftwire.raft.driver.FileBackedStorage;
 import io.raftwire.raft.driver.ManagedStorage;
 import io.raftwire.raft.storage.internal.directory.DataDirectory;
 import io.raftwire.raft.storage.internal.directory.DirectoryReader;
+import io.raftwire.raft.storage.internal.directory.LogReplacement;
 import io.raftwire.raft.storage.internal.identity.IdentityFile;
 import io.raftwire.raft.storage.internal.identity.LockFile;
 import io.raftwire.raft.storage.internal.identity.Owner;
@@ -65,7 +66,7 @@ public final class DiskStorage implements FileBackedStorage, ManagedStorage {
 
   private static final Logger log = LoggerFactory.getLogger(DiskStorage.class);
 
-  private static final String SNAPSHOTS = "snap";
+  private static final String SNAPSHOTS = DataDirectory.SNAPSHOT_FILES;
   private static final int SEGMENT_BYTES = 16 << 20;
   private static final long CACHE_BYTES = 32 << 20;
   private static final int CACHE_ENTRIES = 10_000;
@@ -129,6 +130,9 @@ public final class DiskStorage implements FileBackedStorage, ManagedStorage {
    * missing directory is created. A last write that a crash has left incomplete is erased. A
    * directory of format 4 is migrated, after which a build that writes that format refuses it.
    *
+   * <p>A directory without an entry, a snapshot or a vote counts as empty, so it is accepted for a
+   * corrected id of the member or the cluster.
+   *
    * @return fails with an {@link IOException} that names the directory if it is damaged, in use, or
    *     belongs to another member, cluster or program. The directory is then unchanged.
    */
@@ -169,10 +173,9 @@ public final class DiskStorage implements FileBackedStorage, ManagedStorage {
 
   private void recover() throws IOException {
     // Opening writes the lock file and repairs the log, so a refusal has to come first.
-    if (Files.exists(path)) {
-      verify(path, owner);
-    }
-    DataDirectory opened = DataDirectory.open(path, lockAndMigrate(), SEGMENT_BYTES, CACHE_BYTES);
+    boolean changesOwner = Files.exists(path) && verify();
+    DataDirectory opened =
+        DataDirectory.open(path, lockAndPrepare(changesOwner), SEGMENT_BYTES, CACHE_BYTES);
     try {
       opened.claim(owner);
       if (opened.log().hadTornTail()) {
@@ -193,10 +196,19 @@ public final class DiskStorage implements FileBackedStorage, ManagedStorage {
     }
   }
 
-  private LockFile lockAndMigrate() throws IOException {
+  private LockFile lockAndPrepare(boolean changesOwner) throws IOException {
     DurableFiles.createDataDirectory(path);
     LockFile held = LockFile.acquire(path);
     try {
+      LogReplacement replacement = new LogReplacement(path);
+      replacement.finish();
+      // The former owner may have written since the check without the lock.
+      if (changesOwner && verify()) {
+        // The other cluster's term would depose this one's leader, so the log is replaced too.
+        replacement.replace(owner, empty -> {});
+        log.info(
+            "{}: took over {}, which had other ids but no entry and no vote", owner.id(), path);
+      }
       new IdentityFile(path).migrate();
       return held;
     } catch (Throwable e) {
@@ -214,7 +226,8 @@ public final class DiskStorage implements FileBackedStorage, ManagedStorage {
     return opened;
   }
 
-  private static void verify(Path path, Owner expected) throws IOException {
+  /** Refuses a damaged or foreign directory, and returns whether its owner has to change. */
+  private boolean verify() throws IOException {
     DirectoryReader reader = new DirectoryReader(path);
     Owner found = reader.owner();
     if (found == null) {
@@ -226,37 +239,32 @@ public final class DiskStorage implements FileBackedStorage, ManagedStorage {
             && !name.startsWith(".")) {
           throw new IOException(
               "%s contains %s (expected: an empty directory, or that of %s)"
-                  .formatted(path, name, describe(expected)));
+                  .formatted(path, name, describe(owner)));
         }
       }
-    } else if (found.kind() != expected.kind()
-        || !found.id().equals(expected.id())
-        || !found.cluster().equals(expected.cluster())) {
+    } else if (!reader.isComposed()
+        || !found.id().equals(owner.id())
+        || !found.cluster().equals(owner.cluster())) {
+      if (reader.isComposed() && isBlank(reader.log().group(DataDirectory.DEFAULT_GROUP))) {
+        return true;
+      }
+      // Changing the founders from http to https is a likely cause.
+      String advice =
+          reader.isComposed() && found.id().equals(owner.id())
+              ? "; ClusterId.of depends on the name and the founders' URLs, including their scheme. Start with those with which the cluster was founded"
+              : "";
       throw new IOException(
           "%s belongs to %s (expected: %s)%s"
-              .formatted(
-                  path, describe(found), describe(expected), advice(reader, found, expected)));
+              .formatted(path, describe(found), describe(owner), advice));
     }
-    SnapshotMetadata latest =
-        reader.log().group(DataDirectory.DEFAULT_GROUP).snapshot().orElseThrow().getMetadata();
-    if (latest.hasFileChecksum()) {
-      DirectorySnapshotStore.verify(path.resolve(SNAPSHOTS), latest);
-    }
+    reader.verifySnapshotFile();
+    return false;
   }
 
-  // Changing the founders from http to https is a likely cause.
-  private static String advice(DirectoryReader reader, Owner found, Owner expected)
-      throws IOException {
-    if (found.kind() != expected.kind() || !found.id().equals(expected.id())) {
-      return "";
-    }
-    GroupLog stored = reader.log().group(DataDirectory.DEFAULT_GROUP);
+  // Without a vote in its present term, a member may still have voted in an earlier one.
+  private static boolean isBlank(GroupLog stored) {
     HardState state = stored.hardState();
-    boolean neverVoted = state.getTerm() == 0 || state.getVote() == STARTED_EMPTY;
-    return "; ClusterId.of depends on the name and the founders' URLs, including their scheme. "
-        + (stored.lastIndex() == 0 && neverVoted
-            ? "The directory has no entry and no vote, so you can delete it"
-            : "Start with those with which the cluster was founded");
+    return stored.lastIndex() == 0 && (state.getTerm() == 0 || state.getVote() == STARTED_EMPTY);
   }
 
   private static String describe(Owner owner) {

@@ -191,12 +191,38 @@ class DiskStorageTest {
   }
 
   @Test
-  void onlyADirectoryWithoutAnEntryOrAVoteMayBeDeletedForAnotherCluster() throws IOException {
-    DiskStorage.open(other, MEMBER, CLUSTER).flatMap(DiskStorage::close).block();
-
-    assertRefused(other, MEMBER, ClusterId.of(3), "so you can delete it");
-    close();
+  void aDirectoryWithAnEntryOrAVoteIsRefusedForOtherIds() throws IOException {
+    reopen(other);
     assertRefused(directory, MEMBER, ClusterId.of(3), "with which the cluster was founded");
+
+    // Without a vote in term 4, the member may still have voted in term 3.
+    for (HardState state :
+        List.of(
+            HardState.newBuilder().setTerm(3).setVote(2).build(),
+            HardState.newBuilder().setTerm(4).build())) {
+      await(save(null, List.of(), state));
+      assertRefused(other, MEMBER, ClusterId.of(3), "with which the cluster was founded");
+      assertRefused(other, MemberId.of(3), CLUSTER, "belongs to member 1 of cluster 2");
+    }
+    await(
+        save(
+            Fixtures.snapshot(5, 2),
+            List.of(),
+            HardState.newBuilder().setTerm(4).setVote(-1).build()));
+    assertRefused(other, MEMBER, ClusterId.of(3), "with which the cluster was founded");
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 3})
+  void aDirectoryWithoutAnEntryOrAVoteAcceptsCorrectedIds(long member) throws IOException {
+    reopen(other);
+    assertRefused(other, MemberId.of(member), ClusterId.of(3), "is in use");
+    close();
+
+    storage = await(DiskStorage.open(other, MemberId.of(member), ClusterId.of(3)));
+    await(save(null, entries(1, 1, 1, 5), hardState(1, 0)));
+    close();
+    assertRefused(other, MEMBER, CLUSTER, "belongs to member " + member + " of cluster 3");
   }
 
   @ParameterizedTest
@@ -211,7 +237,10 @@ class DiskStorageTest {
     assertThat(storage.hardState().getVote()).isEqualTo(-1);
     assertThat(storage.hardState().getTerm()).isEqualTo(term);
     assertThat(storage.lastIndex()).isZero();
-    assertRefused(other, MEMBER, ClusterId.of(3), "so you can delete it");
+
+    // The term would depose the leader of the right cluster.
+    storage = await(storage.close().then(DiskStorage.open(other, MEMBER, ClusterId.of(3))));
+    assertThat(storage.hardState()).isEqualTo(HardState.getDefaultInstance());
   }
 
   @Test

@@ -54,6 +54,9 @@ public final class DataDirectory {
   /** The directory of the durable state machines. */
   public static final String STATE = "state";
 
+  /** The directory of a {@code DiskStorage}'s snapshots. */
+  public static final String SNAPSHOT_FILES = "snap";
+
   // While it exists, the files of a removed member are being moved into it.
   private static final String SETTING_ASIDE = "removed.tmp";
 
@@ -109,7 +112,7 @@ public final class DataDirectory {
       IdentityFile identityFile = new IdentityFile(directory);
       // A DiskStorage has migrated its directory by now. The recovery would do so for any caller.
       if (identityFile.needsMigration()) {
-        throw belongsToDiskStorage(directory);
+        throw belongsToDiskStorage(directory, "");
       }
       if (identityFile.owner() == null) {
         requireNoSnapshots(directory.resolve(SNAPSHOTS), identityFile.path());
@@ -130,10 +133,15 @@ public final class DataDirectory {
     }
   }
 
-  /** Returns the error for a {@code DiskStorage}'s directory that is given to another program. */
-  public static IOException belongsToDiskStorage(Path directory) {
+  /**
+   * Returns the error for a {@code DiskStorage}'s directory that is given to another program.
+   *
+   * @param advice empty, or what follows the expectation
+   */
+  public static IOException belongsToDiskStorage(Path directory, String advice) {
     return new IOException(
-        directory + " belongs to a DiskStorage (expected: the directory of a node or host)");
+        "%s belongs to a DiskStorage (expected: the directory of a node or host%s)"
+            .formatted(directory, advice));
   }
 
   /**
