@@ -14,13 +14,14 @@ import java.util.Optional;
  * What a data directory or a backup contains. Immutable.
  *
  * @param kind what was found
- * @param owner the id of the node or host; empty for the other kinds
+ * @param owner the id of the node, host or composed member; empty for the other kinds
  * @param catalog a host's replica of the catalog, whose members are the hosts
- * @param groups the application's groups, in the order of their ids; a single node has group 0
+ * @param groups the application's groups, in the order of their ids; a single node or a composed
+ *     service has group 0
  * @param restorePending whether the directory has a backup to {@linkplain RaftFiles#restore
  *     restore}
  * @param forcePending whether the next start {@linkplain RaftFiles#forceNewCluster forces a new
- *     cluster}
+ *     cluster}. The force of a composed service takes effect at once.
  */
 public record Inspection(
     Kind kind,
@@ -43,9 +44,12 @@ public record Inspection(
   /**
    * Returns the replica that belongs to the cluster of nodes or hosts. Its cluster id is the one
    * that {@link RaftFiles#forceNewCluster} takes. Empty for a {@link Kind#BACKUP}, and until a
-   * member has stored that it was admitted.
+   * member has stored that it was admitted. A composed service always has one.
    */
   public Optional<StoredReplica> membership() {
+    if (kind == Kind.COMPOSED) {
+      return groups.stream().findFirst();
+    }
     return (kind == Kind.NODE ? groups.stream().findFirst() : catalog)
         .filter(replica -> replica.members().all().containsKey(replica.member()));
   }
@@ -59,7 +63,9 @@ public record Inspection(
     /** A directory that no member has used yet. */
     UNUSED,
     /** A backup, which has one snapshot per group, and no identity, members or entries. */
-    BACKUP
+    BACKUP,
+    /** The directory of a composed service's {@code DiskStorage}. */
+    COMPOSED
   }
 
   /**
@@ -77,6 +83,8 @@ public record Inspection(
    *     those the highest last index (Raft thesis, section 3.6.1).
    * @param snapshots the indexes of the snapshots and checkpoints, in order
    * @param members the configuration at the last index; none for a member of an etcd cluster
+   * @param membersWithoutUrls a composed service's further members, whose URLs are not stored, as
+   *     after {@code RaftDriver.bootstrap}
    */
   public record StoredReplica(
       long group,
@@ -88,7 +96,8 @@ public record Inspection(
       long lastIndex,
       long lastTerm,
       List<Long> snapshots,
-      Members members) {
+      Members members,
+      List<MemberId> membersWithoutUrls) {
 
     /**
      * Only Raftwire creates instances.
@@ -107,10 +116,12 @@ public record Inspection(
    * @param term its term, or the snapshot's
    * @param committed whether it is recorded as committed
    * @param type {@code command}, {@code empty}, {@code configuration}, {@code unknown} or {@code
-   *     file}
+   *     file}. A composed service also has {@code plain} for an entry of {@code
+   *     RaftDriver.propose}, {@code ignored command} for one that was proposed for another term and
+   *     takes no effect, and {@code tombstone} for an entry of {@code Commands} without commands.
    * @param detail for people: the position, session and request id, the change, or the file's name
    *     and size
-   * @param data a command as its codec has encoded it, or the bytes of an unknown entry
+   * @param data a command as its codec has encoded it, or the bytes of an unknown or plain entry
    */
   public record Item(
       long group,

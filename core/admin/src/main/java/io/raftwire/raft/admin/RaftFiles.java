@@ -61,7 +61,9 @@ import java.util.random.RandomGenerator;
 
 /**
  * Reads and prepares data directories and backups, without a running member. Methods block on the
- * disk, and fail with an {@link IOException} that names the damaged file and the offset.
+ * disk, and fail with an {@link IOException} that names the damaged file and the offset. A
+ * directory is that of a node, a host, or a composed service's {@code DiskStorage}; {@link
+ * #restore} and {@link #skipCommand} refuse the last kind.
  *
  * <p>{@link #inspect}, {@link #verify} and {@link #dump} change no file and take no lock, so they
  * also work beside a running member. The other methods refuse a directory that is in use. Call them
@@ -72,6 +74,8 @@ public final class RaftFiles {
   private static final int MAX_ATTEMPTS = 5;
   private static final int BATCH_BYTES = 1 << 20;
   private static final int SEGMENT_BYTES = 1 << 20;
+  private static final String RESTORE_COPY =
+      "; to restore a copy of a stopped member's directory, put it in place and run force-new-cluster --copy on it";
 
   private RaftFiles() {}
 
@@ -94,6 +98,9 @@ public final class RaftFiles {
     return read(
         path,
         reader -> {
+          if (reader.isComposed()) {
+            reader.verifySnapshotFile();
+          }
           for (long group : reader.log().groups()) {
             SnapshotDirectory snapshots = reader.snapshots(group);
             snapshots.skips();
@@ -141,13 +148,29 @@ public final class RaftFiles {
       }
       return;
     }
-    WriteAheadLog wal = read(path, DirectoryReader::log);
-    for (long group : select(groups, wal.groups())) {
-      GroupLog log = wal.group(group);
+    DirectoryReader reader = read(path, opened -> opened);
+    for (long group : select(groups, groups(reader))) {
+      GroupLog log = reader.log().group(group);
       long commit = log.hardState().getCommit();
-      forEach(
-          log, from, to, entry -> toItems(group, entry, entry.getIndex() <= commit).forEach(items));
+      forEachBatch(
+          log,
+          from,
+          to,
+          batch -> {
+            for (Entry entry : batch) {
+              boolean committed = entry.getIndex() <= commit;
+              (reader.isComposed()
+                      ? new ComposedEntry(entry, committed).items()
+                      : toItems(group, entry, committed))
+                  .forEach(items);
+            }
+          });
     }
+  }
+
+  // The only group of a DiskStorage has no identity of its own.
+  private static List<Long> groups(DirectoryReader reader) {
+    return reader.isComposed() ? List.of(DataDirectory.DEFAULT_GROUP) : reader.log().groups();
   }
 
   private static void dumpFiles(
@@ -200,7 +223,8 @@ public final class RaftFiles {
   public static BackupInfo restore(Path backup, Path directory) throws IOException {
     if (!Files.isRegularFile(backup)) {
       throw new IOException(
-          "backup: " + backup + " (expected: an existing file, and then the directory)");
+          "backup: %s (expected: an existing file, and then the directory%s)"
+              .formatted(backup, Files.isDirectory(backup) ? RESTORE_COPY : ""));
     } else if (Files.exists(directory) && !Files.isDirectory(directory)) {
       throw new IOException("directory: " + directory + " (expected: a directory, not a file)");
     }
@@ -219,7 +243,8 @@ public final class RaftFiles {
     DurableFiles.createDataDirectory(directory);
     LockFile lock = LockFile.acquire(directory);
     try (lock) {
-      WriteAheadLog log = openReader(directory).log();
+      requireNotComposed(directory, RESTORE_COPY);
+      WriteAheadLog log = new DirectoryReader(directory).log();
       for (long group : log.groups()) {
         Identity identity = Objects.requireNonNull(log.identity(group));
         if (identity.isAdmitted()) {
@@ -267,11 +292,19 @@ public final class RaftFiles {
    * terminates, keeps its data, and does not start again. Former members that are partitioned from
    * the new cluster may go on acknowledging writes, which the new cluster never receives.
    *
+   * <p><b>A composed service</b> keeps its cluster id, and gets a new founding id instead. The call
+   * rewrites the log atomically, and needs free space for a copy of it. All entries are committed,
+   * this member is the only voter, and all other ids are removed for good. A former member that
+   * calls the forced one terminates, and keeps its data. Neither this call nor the next start asks
+   * the former members, so <b>make sure that they are stopped.</b> Each call removes the members
+   * that have joined since the last one, and keeps all commands.
+   *
    * @param ended the cluster to which the directory belongs, see {@link Inspection#membership}. A
-   *     repeated call therefore fails.
-   * @return the id of the new cluster
+   *     repeated call for a node or host therefore fails.
+   * @return the id of the new cluster; for a composed service, the unchanged one
    * @throws IOException also if the directory is damaged, belongs to another cluster, is forced
-   *     already, or has learned of another force
+   *     already, has learned of another force, or is a composed service's without an entry of a
+   *     leader
    */
   public static ClusterId forceNewCluster(Path directory, ClusterId ended) throws IOException {
     return forceNewCluster(directory, ended, new SecureRandom());
@@ -289,7 +322,8 @@ public final class RaftFiles {
   /**
    * Like {@link #forceNewCluster(Path, ClusterId)}, for a copy of a stopped member's directory. It
    * ends no cluster, so the copy can run at a spare URL beside the original one. Like a restored
-   * member, it waits while another initial member belongs to a cluster.
+   * member, it waits while another initial member belongs to a cluster. For a composed service, the
+   * two methods do the same.
    *
    * <p><b>Never start a copy without this call.</b> It has forgotten its votes and its later
    * writes, and could make its cluster lose acknowledged commands.
@@ -311,6 +345,10 @@ public final class RaftFiles {
             "%s belongs to cluster %s (expected: %s, the one %s)"
                 .formatted(
                     directory, replica.cluster(), ended, isCopy ? "that was copied" : "to end"));
+      }
+      if (found.kind() == Inspection.Kind.COMPOSED) {
+        ComposedForce.force(directory, random.nextLong(1, Long.MAX_VALUE));
+        return ended;
       }
       // The next start would ask about the wrong cluster, and could end a running one.
       if (found.forcePending() && !isCopy) {
@@ -358,6 +396,9 @@ public final class RaftFiles {
    */
   public static void skipCommand(Path directory, long group, long position) throws IOException {
     requireDataDirectory(directory);
+    requireNotComposed(
+        directory,
+        "; a composed service applies its commands itself, so start a release whose apply stage skips that one");
     DataDirectory data = DataDirectory.open(directory, SEGMENT_BYTES, 0);
     try {
       select(Set.of(group), data.log().groups());
@@ -395,7 +436,7 @@ public final class RaftFiles {
     String earlier = null;
     for (int attempt = 1; ; attempt++) {
       try {
-        return reading.from(openReader(directory));
+        return reading.from(new DirectoryReader(directory));
       } catch (IOException e) {
         if (attempt == MAX_ATTEMPTS || e.toString().equals(earlier)) {
           throw e;
@@ -405,28 +446,32 @@ public final class RaftFiles {
     }
   }
 
-  private static DirectoryReader openReader(Path directory) throws IOException {
-    DirectoryReader reader = new DirectoryReader(directory);
-    Owner owner = reader.owner();
+  private static void requireNotComposed(Path directory, String advice) throws IOException {
+    Owner owner = new IdentityFile(directory).owner();
     if (owner != null && owner.kind() == Owner.Kind.APPLICATION) {
-      throw DataDirectory.belongsToDiskStorage(directory);
+      throw DataDirectory.belongsToDiskStorage(directory, advice);
     }
-    return reader;
   }
 
   private static void requireDataDirectory(Path directory) throws IOException {
     if (DurableFiles.attributes(directory) == null) {
       throw new IOException(directory + " does not exist");
     }
-    if (!Files.isDirectory(directory)
-        || DurableFiles.list(directory).stream()
-            .map(DurableFiles::name)
-            .noneMatch(
-                name ->
-                    name.startsWith("raft.") || name.equals("log") || name.equals("snapshots"))) {
+    List<Path> children = Files.isDirectory(directory) ? DurableFiles.list(directory) : List.of();
+    List<String> names = children.stream().map(DurableFiles::name).toList();
+    if (names.stream().anyMatch(name -> name.startsWith("raft."))) {
+      return;
+    }
+    // An application often keeps its storage beside its own files.
+    Optional<Path> inner =
+        children.stream()
+            .filter(child -> Files.exists(child.resolve(IdentityFile.NAME)))
+            .findFirst();
+    if (inner.isPresent() || !(names.contains("log") || names.contains("snapshots"))) {
       throw new IOException(
-          "%s is not a data directory (expected: one with the file %s)"
-              .formatted(directory, IdentityFile.NAME));
+          "%s is not a data directory (expected: one with the file %s%s)"
+              .formatted(
+                  directory, IdentityFile.NAME, inner.map(one -> ", such as " + one).orElse("")));
     }
   }
 
@@ -458,7 +503,8 @@ public final class RaftFiles {
                         one.index(),
                         one.term(),
                         List.of(one.index()),
-                        Members.NONE))
+                        Members.NONE,
+                        List.of()))
             .toList();
     return new Inspection(
         Inspection.Kind.BACKUP, Optional.empty(), Optional.empty(), groups, false, false);
@@ -467,26 +513,11 @@ public final class RaftFiles {
   private static Inspection describe(Path directory, DirectoryReader reader) throws IOException {
     Optional<Owner> owner = Optional.ofNullable(reader.owner());
     List<Inspection.StoredReplica> groups = new ArrayList<>();
-    for (long group : reader.log().groups()) {
-      GroupLog log = reader.log().group(group);
-      Identity identity = Objects.requireNonNull(log.identity());
-      groups.add(
-          new Inspection.StoredReplica(
-              group,
-              identity.cluster(),
-              identity.member(),
-              log.hardState().getTerm(),
-              log.firstIndex(),
-              log.hardState().getCommit(),
-              log.lastIndex(),
-              log.term(log.lastIndex()),
-              reader.snapshots(group).indexes(),
-              members(log)));
+    for (long group : groups(reader)) {
+      groups.add(describe(reader, group));
     }
     return new Inspection(
-        owner
-            .map(one -> one.kind() == Owner.Kind.NODE ? Inspection.Kind.NODE : Inspection.Kind.HOST)
-            .orElse(Inspection.Kind.UNUSED),
+        owner.map(RaftFiles::kind).orElse(Inspection.Kind.UNUSED),
         // A node's id can change until it is admitted.
         owner.map(
             one ->
@@ -503,6 +534,36 @@ public final class RaftFiles {
                         .getForcing()));
   }
 
+  private static Inspection.Kind kind(Owner owner) {
+    return switch (owner.kind()) {
+      case NODE -> Inspection.Kind.NODE;
+      case HOST -> Inspection.Kind.HOST;
+      case APPLICATION -> Inspection.Kind.COMPOSED;
+    };
+  }
+
+  private static Inspection.StoredReplica describe(DirectoryReader reader, long group)
+      throws IOException {
+    GroupLog log = reader.log().group(group);
+    Owner owner = Objects.requireNonNull(reader.owner());
+    Identity identity = log.identity();
+    ComposedMembers composed = reader.isComposed() ? new ComposedMembers(log) : null;
+    long snapshot = log.snapshot().orElseThrow().getMetadata().getIndex();
+    List<Long> latest = snapshot == 0 ? List.of() : List.of(snapshot);
+    return new Inspection.StoredReplica(
+        group,
+        identity == null ? owner.cluster() : identity.cluster(),
+        identity == null ? owner.id() : identity.member(),
+        log.hardState().getTerm(),
+        log.firstIndex(),
+        log.hardState().getCommit(),
+        log.lastIndex(),
+        log.term(log.lastIndex()),
+        composed == null ? reader.snapshots(group).indexes() : latest,
+        composed == null ? members(log) : composed.withUrls(),
+        composed == null ? List.of() : composed.withoutUrls());
+  }
+
   private static Members members(GroupLog log) throws IOException {
     try {
       return orElse(() -> Recovery.lastMembers(log, NativeMemberFormat.INSTANCE), Members.NONE);
@@ -512,7 +573,7 @@ public final class RaftFiles {
   }
 
   // The log keeps malformed changes, and etcd has a format of its own.
-  private static <T> T orElse(Supplier<T> decoded, T otherwise) {
+  static <T> T orElse(Supplier<T> decoded, T otherwise) {
     try {
       return decoded.get();
     } catch (IllegalArgumentException e) {
@@ -520,13 +581,17 @@ public final class RaftFiles {
     }
   }
 
-  private static void forEach(GroupLog log, long from, long to, Consumer<Entry> action)
+  interface BatchConsumer {
+    void accept(List<Entry> batch) throws IOException;
+  }
+
+  static void forEachBatch(GroupLog log, long from, long to, BatchConsumer action)
       throws IOException {
     long last = Math.min(to, log.lastIndex());
     try {
       for (long next = Math.max(from, log.firstIndex()); next <= last; ) {
         List<Entry> entries = log.entries(next, last + 1, BATCH_BYTES);
-        entries.forEach(action);
+        action.accept(entries);
         next += entries.size();
       }
     } catch (UncheckedIOException e) {
@@ -582,17 +647,22 @@ public final class RaftFiles {
   }
 
   private static String describeChange(Entry entry) {
-    ConfChangeV2 joint = ConfChanges.decode(entry);
-    if (ConfChanges.toV1(joint) == null) {
-      return joint.getChangesList().stream()
-          .map(one -> describe(one.getType(), one.getNodeId()))
-          .reduce(
-              joint.getChangesCount() == 0 ? "LeaveJoint" : "EnterJoint", (a, b) -> a + " " + b);
+    ConfChangeV2 decoded = ConfChanges.decode(entry);
+    if (ConfChanges.toV1(decoded) == null) {
+      return describe(decoded);
     }
     ConfChange change = MemberChanges.decode(entry);
     Member member = NativeMemberFormat.INSTANCE.read(change, Members.NONE);
-    return describe(change.getType(), change.getNodeId())
-        + (member == null ? "" : " " + member.urls());
+    return describe(decoded) + (member == null ? "" : " " + member.urls());
+  }
+
+  static String describe(ConfChangeV2 change) {
+    List<String> parts = new ArrayList<>();
+    if (ConfChanges.toV1(change) == null) {
+      parts.add(change.getChangesCount() == 0 ? "LeaveJoint" : "EnterJoint");
+    }
+    change.getChangesList().forEach(one -> parts.add(describe(one.getType(), one.getNodeId())));
+    return String.join(" ", parts);
   }
 
   private static String describe(ConfChangeType type, long member) {

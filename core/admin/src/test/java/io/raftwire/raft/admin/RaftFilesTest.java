@@ -111,7 +111,17 @@ class RaftFilesTest {
         .hasSize(2)
         .startsWith(
             new StoredReplica(
-                5, ClusterId.of(0), MemberId.of(0), 2, 11, 10, 10, 2, List.of(10L), Members.NONE));
+                5,
+                ClusterId.of(0),
+                MemberId.of(0),
+                2,
+                11,
+                10,
+                10,
+                2,
+                List.of(10L),
+                Members.NONE,
+                List.of()));
   }
 
   @Test

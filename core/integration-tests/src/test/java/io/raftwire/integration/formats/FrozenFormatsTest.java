@@ -399,14 +399,16 @@ class FrozenFormatsTest extends HostFixture {
     assertFails(node(killed).build().start()).hasMessageContaining("belongs to a DiskStorage");
     for (ThrowingCallable tool :
         List.<ThrowingCallable>of(
-            () -> RaftFiles.inspect(killed),
-            () -> RaftFiles.verify(killed),
-            () -> RaftFiles.dump(killed, Set.of(), 1, 9, item -> {}),
-            () -> RaftFiles.restore(backup, killed),
-            () -> RaftFiles.forceNewCluster(killed, ClusterId.of(7)),
-            () -> RaftFiles.skipCommand(killed, 0, 1))) {
+            () -> RaftFiles.restore(backup, killed), () -> RaftFiles.skipCommand(killed, 0, 1))) {
       assertThatThrownBy(tool).hasMessageContaining("belongs to a DiskStorage");
     }
+    assertThat(RaftFiles.verify(killed).membership().orElseThrow().members().voters())
+        .containsExactly(id(1), id(2));
+    List<Long> dumped = new ArrayList<>();
+    RaftFiles.dump(killed, Set.of(), 1, 8, item -> dumped.add(item.index()));
+    assertThat(dumped).containsExactly(7L, 8L);
+    assertThatThrownBy(() -> RaftFiles.forceNewCluster(damagedSnapshot, ClusterId.of(7)))
+        .hasMessageContaining("is damaged");
 
     assertThat(contents(root)).isEqualTo(before);
   }
@@ -836,7 +838,7 @@ class FrozenFormatsTest extends HostFixture {
     Files.write(file, bytes);
   }
 
-  private static Map<Path, ByteString> contents(Path directory) throws IOException {
+  static Map<Path, ByteString> contents(Path directory) throws IOException {
     Map<Path, ByteString> contents = new TreeMap<>();
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -849,7 +851,7 @@ class FrozenFormatsTest extends HostFixture {
     return contents;
   }
 
-  private static Path unpack(String name, Path directory) throws IOException {
+  static Path unpack(String name, Path directory) throws IOException {
     for (Map.Entry<String, ByteString> each : fixture(name).entrySet()) {
       Path file = directory.resolve(each.getKey());
       Files.createDirectories(file.getParent());

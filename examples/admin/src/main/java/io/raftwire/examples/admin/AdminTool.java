@@ -47,7 +47,8 @@ import picocli.CommandLine.ScopeType;
 /** The entry point, and the commands that have no subcommands. */
 @Command(
     name = "raftwire-admin",
-    description = "Operates a service that is built on a Raftwire node or host.",
+    description =
+        "Operates a service that is built on a Raftwire node or host, and the files of a composed service.",
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:success",
@@ -473,8 +474,9 @@ public final class AdminTool {
       throws IOException {
     Set<MemberId> ids = items(lost).stream().map(MemberId::parse).collect(Collectors.toSet());
     Inspection found = RaftFiles.inspect(directory);
+    boolean composed = found.kind() == Inspection.Kind.COMPOSED;
     if (found.membership().isPresent() && !copy) {
-      new MajorityCheck(security.transport(false), !security.isMutual(), terminal)
+      new MajorityCheck(security.transport(false), !security.isMutual(), composed, terminal)
           .requireLost(found.membership().orElseThrow(), ids);
     }
     List<Long> empty =
@@ -496,7 +498,8 @@ public final class AdminTool {
     terminal.confirm(
         "At its next start, the member of "
             + directory
-            + " forms a new cluster alone. Writes that only other members have are lost.");
+            + " forms a new cluster alone. Writes that only other members have are lost."
+            + (composed ? " The ids of the other members can never be used again." : ""));
     Terminal.Progress progress = terminal.progress("verifying", "");
     try (progress) {
       ClusterId next =
@@ -504,13 +507,20 @@ public final class AdminTool {
               ? RaftFiles.forceCopy(directory, ended)
               : RaftFiles.forceNewCluster(directory, ended);
       terminal.done(
-          copy
-              ? "Start the copy at a spare URL, as its only initial member, to form cluster %s. Leave the other members as they are."
-                  .formatted(next)
-              : "Start the member to form cluster %s. The others join it with empty directories."
-                  .formatted(next),
+          stepsAfterForce(composed, copy).formatted(next),
           Terminal.object().put("cluster", next.toString()));
     }
+  }
+
+  private static String stepsAfterForce(boolean composed, boolean copy) {
+    if (composed) {
+      return "The member is the only voter of cluster %s. Start it with its id and founders unchanged"
+          + (copy ? ", at a spare URL if the original cluster still runs" : "")
+          + ". Then add members with new ids and empty directories.";
+    }
+    return copy
+        ? "Start the copy at a spare URL, as its only initial member, to form cluster %s. Leave the other members as they are."
+        : "Start the member to form cluster %s. The others join it with empty directories.";
   }
 
   // Picocli's own splitting would keep empty items and white space.

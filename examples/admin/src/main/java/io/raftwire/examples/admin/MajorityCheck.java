@@ -31,8 +31,11 @@ import reactor.core.publisher.Mono;
  * Prevents a force beside a running majority, which would leave two clusters that take writes.
  *
  * @param dialsHttp whether the transport dials URLs without TLS
+ * @param composed whether the members are those of a composed service, which report no status. So
+ *     each one that accepts a connection prevents the force.
  */
-record MajorityCheck(TransportFactory transport, boolean dialsHttp, Terminal terminal) {
+record MajorityCheck(
+    TransportFactory transport, boolean dialsHttp, boolean composed, Terminal terminal) {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -44,6 +47,11 @@ record MajorityCheck(TransportFactory transport, boolean dialsHttp, Terminal ter
    *     responds with anything but its status
    */
   void requireLost(StoredReplica replica, Set<MemberId> lost) {
+    if (!replica.membersWithoutUrls().isEmpty()) {
+      terminal.err.println(
+          "warning: the members %s have no stored URL; make sure that they are stopped"
+              .formatted(replica.membersWithoutUrls()));
+    }
     List<GroupStatus> running =
         Flux.fromIterable(replica.members().all().values())
             .flatMap(member -> status(member, replica.cluster(), lost.contains(member.id())))
@@ -80,7 +88,9 @@ record MajorityCheck(TransportFactory transport, boolean dialsHttp, Terminal ter
                   .formatted(member.id(), member.urls())));
     }
     String doubt =
-        "member %s may be running: %s (expected: its status, or no connection; give --secret-file, or --cacert, --cert and --key for mutual TLS, or --lost %1$s if you are sure that it is lost)";
+        composed
+            ? "member %s may be running, since %3$s accepts connections (expected: that all members are stopped; give --lost %1$s if you are sure that it is lost, or --copy to run a copy beside its cluster)"
+            : "member %s may be running: %s (expected: its status, or no connection; give --secret-file, or --cacert, --cert and --key for mutual TLS, or --lost %1$s if you are sure that it is lost)";
     return RaftAdmin.connect(transport, member.urls(), TIMEOUT)
         .onErrorResume(
             e -> declaredLost || isUnreachable(e),
@@ -90,7 +100,9 @@ record MajorityCheck(TransportFactory transport, boolean dialsHttp, Terminal ter
             })
         .filter(admin -> admin.cluster().equals(cluster))
         .flatMap(RaftAdmin::members)
-        .onErrorMap(e -> new RaftwireException(doubt.formatted(member.id(), e.getMessage())));
+        .onErrorMap(
+            e ->
+                new RaftwireException(doubt.formatted(member.id(), e.getMessage(), member.urls())));
   }
 
   /** Returns whether each URL has failed without a connection. A Unix socket has no file then. */

@@ -225,6 +225,9 @@ final class Reports {
               .put("url", member.urls().toString())
               .put("role", member.voter() ? "voter" : "learner");
         }
+        for (MemberId id : stored.membersWithoutUrls()) {
+          members.addObject().put("id", id.toString()).putNull("url").putNull("role");
+        }
       }
     }
     return result;
