@@ -38,7 +38,8 @@ public final class CommandEntry {
 
   private CommandEntry() {}
 
-  static ByteString encode(Header header, List<ByteString> commands) {
+  /** Returns the data of an entry. */
+  public static ByteString encode(Header header, List<ByteString> commands) {
     int size = HEADER_BYTES;
     for (ByteString command : commands) {
       size += BYTES_PER_COMMAND + command.size();

@@ -56,7 +56,8 @@ public final class FoundingId {
     }
   }
 
-  private static long idIn(Entry entry) {
+  /** Returns the founding id in a change, which is negative. A positive result means none. */
+  public static long idIn(Entry entry) {
     try {
       ConfChange change = ConfChange.parseFrom(entry.getData());
       return change.getNodeId() == 0 && change.getId() < 0 ? change.getId() : NONE;
