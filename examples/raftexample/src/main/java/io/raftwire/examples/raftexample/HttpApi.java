@@ -105,12 +105,13 @@ record HttpApi(RaftDriver raft, RaftLoop loop, KeyValueStore store, RaftHttpTran
 
   private static Mono<String> body(HttpServerRequest request) {
     String tooLarge = "the body is too large (expected: at most %s bytes)";
+    // The excess is read and discarded. Otherwise a client that still sends could get a reset.
     return request
         .receive()
         .map(buffer -> ByteString.copyFrom(buffer.nioBuffer()))
-        .scan(ByteString::concat)
+        .reduce(
+            ByteString.EMPTY, (all, part) -> all.size() > MAX_BODY_BYTES ? all : all.concat(part))
         .doOnNext(body -> require(body.size() <= MAX_BODY_BYTES, tooLarge, MAX_BODY_BYTES))
-        .last(ByteString.EMPTY)
         .map(body -> text("body", body));
   }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.raftexample;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -10,6 +11,8 @@ import com.google.protobuf.ByteString;
 import io.raftwire.http.tls.SecretFile;
 import io.raftwire.testkit.Ports;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -100,6 +103,27 @@ class ClusterTest {
     assertHasAllWrites(2);
     assertThat(call(1, "POST", "/4", plain)).startsWith("400 peer URL").contains("https://");
     until(() -> call(1, "POST", "/4", urls.get(3)).equals("204 "));
+  }
+
+  @Test
+  @Tag("long")
+  void aClientThatReadsOnlyAfterItsUploadSeesTheRefusalOfALargeBody() throws Exception {
+    startJava(1);
+    until(() -> call(1, "DELETE", "/x", "").startsWith("400"));
+    byte[] part = new byte[1 << 20];
+    int parts = 300;
+
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), ports.get(0))) {
+      String head = "PUT /key HTTP/1.1\r\nConnection: close\r\nContent-Length: %d\r\n\r\n";
+      socket.getOutputStream().write(head.formatted(parts * part.length).getBytes(UTF_8));
+      for (int i = 0; i < parts; i++) {
+        socket.getOutputStream().write(part);
+      }
+
+      assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+          .startsWith("HTTP/1.1 400")
+          .contains("the body is too large");
+    }
   }
 
   @Test
