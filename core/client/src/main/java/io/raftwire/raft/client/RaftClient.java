@@ -69,6 +69,9 @@ import reactor.util.context.Context;
 public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nullable Object>
     implements AutoCloseable {
 
+  // A subscriber may block the event loop that the connector needs to close.
+  private static final Duration CONNECTOR_CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
   private final Codecs<C, R, Q, V> codecs;
   private final List<PeerUrl> seeds;
   private final Predicate<PeerUrl> learnable;
@@ -114,9 +117,12 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
             .then(Mono.fromRunnable(router::close))
             .then(Mono.fromRunnable(session::stop))
             .then(session.close().take(builder.requestTimeout, timers))
-            .then(Mono.defer(connector::close))
+            // With the cache, the timeout does not cancel the connector's close.
+            .then(Mono.defer(connector::close).cache().take(CONNECTOR_CLOSE_TIMEOUT, timers))
             .onErrorComplete()
             .cache()
+            // From the timer, each subscriber gets a worker, and so cannot block the next one.
+            .publishOn(timers)
             .publishOn(results);
   }
 
@@ -181,7 +187,8 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
    * closes the connector. If the process exits before that, the sessions expire after ten minutes.
    * Idempotent.
    *
-   * @return completes within the request timeout and the time that the connector takes; never fails
+   * @return completes within the request timeout and 5 s, whatever the subscribers do; never fails.
+   *     A connector that takes longer continues to close.
    */
   @CheckReturnValue
   public Mono<Void> closeGracefully() {

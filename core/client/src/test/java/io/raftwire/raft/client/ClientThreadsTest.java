@@ -4,6 +4,8 @@ package io.raftwire.raft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.PeerUrl;
+import io.raftwire.group.GroupConnector;
 import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupResponse;
 import java.time.Duration;
@@ -19,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 import reactor.test.scheduler.VirtualTimeScheduler;
@@ -53,6 +56,35 @@ class ClientThreadsTest {
 
       assertThat(second.handle((none, error) -> error).get(1, TimeUnit.MINUTES))
           .isInstanceOf(RequestException.class);
+    }
+  }
+
+  @Test
+  void aSubscriberOfTheCloseThatBlocksDelaysNoOtherOne() {
+    RaftClient<Long, Long, Long, Long> client =
+        RaftClient.builder(new Codecs<>(Codec.LONG, Codec.LONG, Codec.LONG, Codec.LONG))
+            .urls("http://a:1")
+            .connector(
+                new GroupConnector() {
+                  @Override
+                  public Flux<GroupResponse> exchange(PeerUrl url, GroupRequest request) {
+                    return Flux.never();
+                  }
+
+                  @Override
+                  public Mono<Void> close() {
+                    // Like an event loop, another thread than the client's timer completes it.
+                    return Mono.delay(Duration.ofMillis(100)).then();
+                  }
+                })
+            .build();
+    CompletableFuture<Void> gate = new CompletableFuture<>();
+    try {
+      client.closeGracefully().subscribe(null, null, gate::join);
+
+      assertThat(client.closeGracefully().toFuture()).succeedsWithin(PATIENCE);
+    } finally {
+      gate.complete(null);
     }
   }
 

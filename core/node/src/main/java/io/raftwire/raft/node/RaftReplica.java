@@ -65,7 +65,9 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
 
   /**
    * Transfers the leadership if this member has it, fails the pending requests, and closes the
-   * transport, the state machine and the directory. Runs once, and cannot be cancelled.
+   * transport, the state machine and the directory. Runs once, and cannot be cancelled. It ends
+   * whatever the subscribers do: if they hold up its signal for a second, a further results thread
+   * emits it.
    *
    * @return completes when the state machine receives no more calls and the directory is unlocked,
    *     also if the node has failed. Fails with {@code TIMEOUT} if the state machine or the disk

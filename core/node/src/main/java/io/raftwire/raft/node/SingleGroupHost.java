@@ -57,7 +57,7 @@ final class SingleGroupHost<C, R extends @Nullable Object, S extends StateMachin
     transport =
         new MemberTransport(config, factory, control, spec.discovers() ? host.monitor() : null);
     replica = host.newReplica(spec, transport, why -> Mono.empty());
-    replica.onTermination().subscribe(null, cause -> host.terminate(new Termination(cause, false)));
+    replica.released().subscribe(null, cause -> host.terminate(new Termination(cause, false)));
     access = new GroupAccess(host, new OneGroup());
     node =
         new DefaultRaftNode<>(

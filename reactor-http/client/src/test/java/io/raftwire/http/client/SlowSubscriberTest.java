@@ -120,6 +120,29 @@ class SlowSubscriberTest {
   }
 
   @Test
+  @Tag("long")
+  void aCloseCompletesWhileASubscriberBlocksTheEventLoop() {
+    RaftClient<Long, Long, Long, Long> closing =
+        RaftClient.builder(new Codecs<>(Codec.LONG, Codec.LONG, Codec.LONG, Codec.LONG))
+            .urls(port.url().toString())
+            .connector(RaftHttpConnector.create())
+            .build();
+    CompletableFuture<Void> blocked = new CompletableFuture<>();
+    closing
+        .group(1)
+        .read(1L)
+        .subscribe(
+            result -> {
+              blocked.complete(null);
+              compute(Long.MAX_VALUE);
+            });
+    released.tryEmitEmpty();
+    assertThat(blocked).succeedsWithin(WAIT);
+
+    assertThat(closing.closeGracefully().toFuture()).succeedsWithin(WAIT);
+  }
+
+  @Test
   void aRequestCompletesWhileASubscriberRepeatsAnOutcome() throws InterruptedException {
     CountDownLatch repeated = new CountDownLatch(2);
     client.group(1).propose(1L).repeat(slow::get).subscribe(result -> repeated.countDown());

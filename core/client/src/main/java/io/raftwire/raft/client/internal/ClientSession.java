@@ -44,26 +44,53 @@ public final class ClientSession implements GroupService {
   private static final int MAX_RENEWALS = 3;
   private static final int MAX_CONCURRENT_CLOSES = 256;
 
+  /** Bounds the bytes of the pending commands. Thread-safe. */
+  public interface Budget {
+
+    /** Adds a command of a group, and returns false instead if there is no capacity for it. */
+    boolean tryAdd(long group, long bytes);
+
+    /** Removes a command that was added. */
+    void release(long group, long bytes);
+  }
+
+  /** One limit for all groups, which a single command may exceed. */
+  private record TotalBudget(long maxBytes, AtomicLong held) implements Budget {
+    @Override
+    public boolean tryAdd(long group, long bytes) {
+      return fits(held.getAndUpdate(now -> fits(now, bytes) ? now + bytes : now), bytes);
+    }
+
+    private boolean fits(long before, long bytes) {
+      return before == 0 || before + bytes <= maxBytes;
+    }
+
+    @Override
+    public void release(long group, long bytes) {
+      held.addAndGet(-bytes);
+    }
+  }
+
   private final long id;
   private final GroupService router;
   private final Scheduler clock;
   private final Duration timeout;
-  private final long maxPendingBytes;
-  private final AtomicLong pendingBytes = new AtomicLong();
+  private final Budget budget;
   private final Sinks.Empty<Void> stopped = Sinks.empty();
   private final Map<Long, Sequences> groups = new ConcurrentHashMap<>();
   // The pending request for each group's index, which all its commands share.
   private final Map<Long, Mono<GroupResponse>> locating = new ConcurrentHashMap<>();
 
-  /** Creates a session with a random id, given the router's timeout. Its bytes have no limit. */
-  public ClientSession(long id, GroupService router, Scheduler clock, Duration timeout) {
-    this(id, router, clock, timeout, Long.MAX_VALUE);
-  }
-
   /** Creates a session whose pending commands have a max size, unless there is only one. */
   public ClientSession(
       long id, GroupService router, Scheduler clock, Duration timeout, long maxPendingBytes) {
-    this.maxPendingBytes = maxPendingBytes;
+    this(id, router, clock, timeout, new TotalBudget(maxPendingBytes, new AtomicLong()));
+  }
+
+  /** Creates a session with a random id, given the router's timeout. */
+  public ClientSession(
+      long id, GroupService router, Scheduler clock, Duration timeout, Budget budget) {
+    this.budget = budget;
     this.timeout = timeout;
     this.id = id;
     this.router = router;
@@ -104,11 +131,12 @@ public final class ClientSession implements GroupService {
 
   /**
    * Like {@link #exchange}, but each subscription is a new command, and a cancellation ends its
-   * attempts. Callers that disconnect could otherwise fill the memory with their commands.
+   * attempts. Callers that disconnect could otherwise fill the memory with their commands. The
+   * client port bounds those that are pending.
    */
   public Flux<GroupResponse> exchangeOnce(GroupRequest request) {
     return needsNumber(request)
-        ? Flux.defer(() -> new Command(request).start())
+        ? Flux.defer(() -> new Command(request).locateAndSend())
         : router.exchange(request);
   }
 
@@ -279,15 +307,11 @@ public final class ClientSession implements GroupService {
     // While no host responds, a caller without back-pressure would otherwise fill the heap.
     private Mono<GroupResponse> start() {
       int bytes = request.body().size();
-      return Mono.using(
-          () -> pendingBytes.getAndAdd(bytes),
-          held -> held == 0 || held + bytes <= maxPendingBytes ? locateAndSend() : refuse(held),
-          held -> pendingBytes.addAndGet(-bytes));
-    }
-
-    private Mono<GroupResponse> refuse(long held) {
-      String problem =
-          "the pending commands take %d of %d bytes; retry later".formatted(held, maxPendingBytes);
+      if (budget.tryAdd(request.group(), bytes)) {
+        return Mono.using(
+            request::group, group -> locateAndSend(), group -> budget.release(group, bytes));
+      }
+      String problem = "the pending commands take their share of the memory; retry later";
       return Mono.just(GroupResponse.failure(Status.OVERLOADED, number != null, problem));
     }
 

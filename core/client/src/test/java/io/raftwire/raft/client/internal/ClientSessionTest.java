@@ -31,7 +31,7 @@ class ClientSessionTest {
 
   private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
   private final ClientSession session =
-      new ClientSession(7, this::route, time, Duration.ofSeconds(10));
+      new ClientSession(7, this::route, time, Duration.ofSeconds(10), Long.MAX_VALUE);
   // The responses to the next commands. Later ones succeed.
   private final Queue<Flux<GroupResponse>> script = new ArrayDeque<>();
   private final List<Session> sent = new ArrayList<>();

@@ -35,7 +35,7 @@ class OrderedCommandsTest {
 
   private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
   private final ClientSession session =
-      new ClientSession(7, this::route, time, Duration.ofSeconds(8));
+      new ClientSession(7, this::route, time, Duration.ofSeconds(8), Long.MAX_VALUE);
   private final Sinks.Many<GroupRequest> producer = Sinks.many().unicast().onBackpressureBuffer();
   private final Map<String, Sinks.One<GroupResponse>> pending = new HashMap<>();
   private final List<String> events = new ArrayList<>();

@@ -253,7 +253,7 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
             /* discovers= */ true);
     Lifecycle<CatalogCommand, ByteString> replica =
         host.newReplica(spec, router, why -> Mono.empty());
-    replica.onTermination().subscribe(null, cause -> host.terminate(new Termination(cause, false)));
+    replica.released().subscribe(null, cause -> host.terminate(new Termination(cause, false)));
     return new DefaultRaftNode<>(
         spec, replica, replica, () -> access.handle(Catalog.GROUP, spec.codecs()));
   }
@@ -342,9 +342,8 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
             .then();
     // Without the snapshot, the next node would apply old commands to the current catalog.
     long committed = former.status().commitIndex();
-    return committed == 0
-        ? restart
-        : former.lifecycle.raft.awaitApplied(committed).then(former.snapshot()).then(restart);
+    Mono<?> snapshot = former.lifecycle.raft.awaitApplied(committed).then(former.snapshot());
+    return committed == 0 ? restart : former.lifecycle.untilReleased(snapshot).then(restart);
   }
 
   private void describe(GroupReport.Builder report) {
@@ -467,7 +466,7 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
 
   @Override
   public Mono<Void> stopGroup(long group) {
-    return operations.operate(group, () -> groups.serially(group, () -> groups.stop(group)));
+    return operations.stop(group);
   }
 
   @SuppressWarnings("unchecked") // The node was created from this type.

@@ -135,17 +135,26 @@ final class HostOperations {
   /** Runs an operation on a running host, and signals on a results thread. */
   <T> Mono<T> operate(long group, Supplier<Mono<T>> operation) {
     return IsolatedSubscriber.protect(
-        Mono.defer(
-            () -> {
-              Arguments.atLeast(0, "group", group);
-              return host.running.isDraining()
-                  ? Mono.error(host.notRunning())
-                  : operation
-                      .get()
-                      .onErrorStop()
-                      .publishOn(config.scheduler(Environment.Pool.RESULTS, group));
-            }),
+        ifRunning(group, () -> operation.get().onErrorStop().publishOn(results(group))),
         config.environment());
+  }
+
+  /** Stops a group's replica, whatever the subscribers do. */
+  Mono<Void> stop(long group) {
+    Mono<Void> stop = groups.serially(group, () -> groups.stop(group));
+    return ifRunning(group, () -> host.stops.publish(stop, results(group)));
+  }
+
+  private <T> Mono<T> ifRunning(long group, Supplier<Mono<T>> operation) {
+    return Mono.defer(
+        () -> {
+          Arguments.atLeast(0, "group", group);
+          return host.running.isDraining() ? Mono.error(host.notRunning()) : operation.get();
+        });
+  }
+
+  private Scheduler results(long group) {
+    return config.scheduler(Environment.Pool.RESULTS, group);
   }
 
   private static CatalogCommand.Builder command(CatalogCommand.Kind kind, long group) {

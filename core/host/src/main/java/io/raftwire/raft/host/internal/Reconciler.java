@@ -460,6 +460,7 @@ final class Reconciler implements Ticker.Target {
                 .build())
         // The groups that one command forces or restores would otherwise crowd each other out.
         .retryWhen(node().whileOverloaded())
+        .transform(node().lifecycle::untilReleased)
         .then(Mono.fromSupplier(() -> catalog.group(group)));
   }
 

@@ -52,7 +52,7 @@ public record Termination(@Nullable Throwable cause, boolean clean) {
   }
 
   /** Waits for a termination, whatever its cause, for a time and 30 seconds more. */
-  public static Mono<Void> await(Mono<Void> terminated, Duration expected, Scheduler results) {
+  public static Mono<Void> await(Mono<Void> terminated, Duration expected, Scheduler timer) {
     Duration timeout = expected.plusSeconds(30);
     return terminated
         .onErrorComplete()
@@ -67,7 +67,7 @@ public record Termination(@Nullable Throwable cause, boolean clean) {
                             + timeout.toSeconds()
                             + " s",
                         null)),
-            results);
+            timer);
   }
 
   /** Returns a fatal error as the application receives it. */

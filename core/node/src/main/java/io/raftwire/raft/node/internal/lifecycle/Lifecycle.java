@@ -12,6 +12,7 @@ import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.concurrent.Blocking;
 import io.raftwire.raft.node.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.internal.concurrent.IsolatedSubscriber;
+import io.raftwire.raft.node.internal.concurrent.StopSignals;
 import io.raftwire.raft.node.internal.concurrent.SupervisedEnvironment;
 import io.raftwire.raft.node.internal.concurrent.Termination;
 import io.raftwire.raft.node.internal.control.Discovery;
@@ -65,7 +66,7 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
   public final MembershipService control;
 
   private final NodeContext node;
-  private final Executor results;
+  private final StopSignals stops;
   private final NodeSpec<C, R, ?> spec;
   private final HostTransport transport;
   private final SharedParts shared;
@@ -98,6 +99,7 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
       RunningGroups groups,
       ElasticPool applyPool,
       Executor snapshotPool,
+      StopSignals stops,
       BiFunction<Lifecycle<?, ?>, Termination, Mono<Void>> onReleased) {
     this.spec = spec;
     this.node = spec.node();
@@ -106,11 +108,11 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
     this.writer = shared.log();
     this.groups = groups;
     this.applyPool = applyPool;
-
+    this.stops = stops;
     this.onReleased = onReleased;
 
     this.environment = node.settings().environment();
-    results = node.scheduler(Environment.Pool.RESULTS)::schedule;
+    Executor results = node.scheduler(Environment.Pool.RESULTS)::schedule;
     applier =
         new Applier<>(
             node,
@@ -155,7 +157,8 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
                 .doFinally(signal -> opened.tryEmitEmpty())
                 .subscribe(null, this::fail, this::onStarted);
           }
-          return toCaller(started.asMono());
+          // The stop of a host waits for the starts of its groups.
+          return toStopper(started.asMono());
         });
   }
 
@@ -189,6 +192,10 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
         signal.publishOn(node.scheduler(Environment.Pool.RESULTS)), environment);
   }
 
+  private Mono<Void> toStopper(Mono<Void> signal) {
+    return stops.publish(signal, node.scheduler(Environment.Pool.RESULTS));
+  }
+
   /** Returns the snapshots of a node that has started. */
   SnapshotDirectory snapshots() {
     return Objects.requireNonNull(snapshots);
@@ -217,7 +224,7 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
   private void onStarted() {
     if (termination.get() == null && !running) {
       running = true;
-      results.execute(started::tryEmitEmpty);
+      started.tryEmitEmpty();
     }
   }
 
@@ -433,10 +440,22 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
   }
 
   private Mono<Void> awaitTermination() {
-    return Termination.await(
-        onTermination(),
-        node.settings().requestTimeout(),
-        node.scheduler(Environment.Pool.RESULTS));
+    return toStopper(
+        Termination.await(
+            terminated.asMono(),
+            node.settings().requestTimeout(),
+            environment.scheduler(Environment.Pool.TIMER)));
+  }
+
+  /** Like {@link #onTermination}, for the steps of a host's shutdown, which no subscriber stops. */
+  public Mono<Void> released() {
+    return toStopper(terminated.asMono());
+  }
+
+  /** Fails a request for which a host's shutdown waits, if subscribers hold up its own failure. */
+  public <T> Mono<T> untilReleased(Mono<T> request) {
+    return request.or(
+        released().onErrorComplete().then(Mono.error(() -> Termination.STOPPED.toException(true))));
   }
 
   @Override
@@ -527,12 +546,7 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
     }
     Throwable first = why.cause() != null ? why.cause() : lateFailure.get();
     Throwable cause = first == null && closeFailure != null ? explain(closeFailure) : first;
-    results.execute(() -> signalTermination(cause));
-  }
-
-  private void signalTermination(@Nullable Throwable cause) {
     started.tryEmitError(cause != null ? cause : Termination.STOPPED.toException(false));
-
     if (cause == null) {
       terminated.tryEmitEmpty();
     } else {

@@ -21,6 +21,7 @@ import io.raftwire.raft.node.internal.concurrent.Blocking;
 import io.raftwire.raft.node.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.internal.concurrent.IsolatedSubscriber;
 import io.raftwire.raft.node.internal.concurrent.Permits;
+import io.raftwire.raft.node.internal.concurrent.StopSignals;
 import io.raftwire.raft.node.internal.concurrent.Termination;
 import io.raftwire.raft.node.internal.control.ManagedReplica;
 import io.raftwire.raft.node.internal.control.MembershipService;
@@ -101,6 +102,7 @@ public final class ReplicaRuntime implements Service {
   public final HostConfig config;
   public final LogWriter log;
   public final ElasticPool applyPool;
+  public final StopSignals stops;
   public final RunningGroups running = new RunningGroups();
 
   private final Groups groups;
@@ -156,6 +158,7 @@ public final class ReplicaRuntime implements Service {
             new ClockWatch(config, monitor, running),
             new LogLimiter(5, LogLimiter.INTERVAL, config.environment()::nanoTime));
     results = config.environment().scheduler(Environment.Pool.RESULTS);
+    stops = new StopSignals(config.environment());
     config.environment().supervise(this::fail);
   }
 
@@ -225,6 +228,7 @@ public final class ReplicaRuntime implements Service {
             running,
             applyPool,
             snapshotPool,
+            stops,
             // The group may have its next replica as soon as onReleased has completed.
             (self, why) -> onReleased.apply(why).doOnTerminate(() -> replicas.remove(group, self)));
     replicas.put(group, replica);
@@ -405,7 +409,7 @@ public final class ReplicaRuntime implements Service {
       logTicks.update(Disposables.composite(tick(log::tick), tick(shared.clocks()::tick)));
       log.keepBallast()
           .filter(written -> !running.isStopping())
-          .subscribe(written -> results.schedule(started::tryEmitEmpty));
+          .subscribe(written -> started.tryEmitEmpty());
     }
   }
 
@@ -429,12 +433,14 @@ public final class ReplicaRuntime implements Service {
 
   @Override
   public Mono<Void> stop() {
-    return Mono.fromRunnable(() -> terminate(Termination.STOPPED)).then(awaitTermination());
+    return Mono.fromRunnable(() -> terminate(Termination.STOPPED))
+        .then(stops.publish(awaitTermination(), results));
   }
 
   @Override
   public Mono<Void> kill() {
-    return Mono.fromRunnable(() -> terminate(Termination.KILLED)).then(awaitTermination());
+    return Mono.fromRunnable(() -> terminate(Termination.KILLED))
+        .then(stops.publish(awaitTermination(), results));
   }
 
   // The timeout is one of progress, since the time depends on the number of groups.
@@ -442,7 +448,8 @@ public final class ReplicaRuntime implements Service {
     return Mono.defer(
         () -> {
           int before = running.size() + running.leaders();
-          return Termination.await(onTermination(), config.requestTimeout(), results)
+          Scheduler timer = config.environment().scheduler(Environment.Pool.TIMER);
+          return Termination.await(terminated.asMono(), config.requestTimeout(), timer)
               .onErrorResume(
                   timeout -> running.size() + running.leaders() < before,
                   timeout -> awaitTermination());
@@ -486,9 +493,7 @@ public final class ReplicaRuntime implements Service {
     Flux.concatDelayError(
             opened.asMono(),
             why.clean() ? drain(nodes) : Mono.empty(),
-            Flux.fromIterable(nodes)
-                .concatMap(node -> node.onTermination().onErrorComplete())
-                .then(),
+            Flux.fromIterable(nodes).flatMap(node -> node.released().onErrorComplete()).then(),
             Mono.defer(() -> closeClientPort),
             Mono.defer(groups::close),
             Mono.defer(() -> log.isOpen() ? log.close(aborted.get() == null) : Mono.empty()))
@@ -526,16 +531,13 @@ public final class ReplicaRuntime implements Service {
       logger.warn("{}: unclean shutdown: {}", config, closeFailure.toString());
     }
     Throwable cause = cause(closeFailure);
-    results.schedule(
-        () -> {
-          started.tryEmitError(cause != null ? cause : notRunning());
-          config.environment().release();
-          if (cause == null) {
-            terminated.tryEmitEmpty();
-          } else {
-            terminated.tryEmitError(cause);
-          }
-        });
+    started.tryEmitError(cause != null ? cause : notRunning());
+    config.environment().release();
+    if (cause == null) {
+      terminated.tryEmitEmpty();
+    } else {
+      terminated.tryEmitError(cause);
+    }
   }
 
   /** Returns the first fatal error, even one during a clean shutdown, or else the given one. */

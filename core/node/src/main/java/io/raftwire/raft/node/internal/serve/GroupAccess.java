@@ -118,7 +118,8 @@ public final class GroupAccess {
             Caller.sessionOf(0, random.nextLong()),
             request -> ifValid(request, this::route),
             timers,
-            config.requestTimeout());
+            config.requestTimeout(),
+            new HandleBudget(config.memoryBytes()));
     Supplier<CodecQueue> newQueue =
         () -> new CodecQueue(host.applyPool, environment::nanoTime, environment::subscriberFailed);
     codecQueues = Stream.generate(newQueue).limit(CODEC_QUEUES).toList();
