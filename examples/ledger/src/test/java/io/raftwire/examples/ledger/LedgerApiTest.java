@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.ledger;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,6 +13,8 @@ import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.node.RaftNode;
 import java.lang.reflect.Proxy;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -78,6 +81,25 @@ class LedgerApiTest {
     assertThat(member.transfer("k".repeat(257), "bank", "bob", 1).status()).isEqualTo(400);
     for (String amount : new String[] {"9223372036854775808", "1.5", "null"}) {
       assertThat(member.transfer("k", "bank", "bob", amount).status()).as(amount).isEqualTo(400);
+    }
+  }
+
+  @Test
+  void aClientThatReadsOnlyAfterItsUploadSeesTheRefusalOfALargeBody() throws Exception {
+    byte[] part = new byte[1 << 20];
+    int parts = 64;
+    String head =
+        "POST /transfers HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nIdempotency-Key: k\r\n"
+            + "Content-Type: application/json\r\nContent-Length: %d\r\n\r\n";
+
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), member.port)) {
+      socket.getOutputStream().write(head.formatted(parts * part.length).getBytes(UTF_8));
+      for (int i = 0; i < parts; i++) {
+        socket.getOutputStream().write(part);
+      }
+
+      assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+          .startsWith("HTTP/1.1 413");
     }
   }
 
