@@ -3,6 +3,7 @@
 package io.raftwire.raft.node.internal.concurrent;
 
 import io.raftwire.internal.Wakeups;
+import io.raftwire.raft.internal.concurrent.SerialExecutor;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

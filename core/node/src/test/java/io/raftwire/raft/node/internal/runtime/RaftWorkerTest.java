@@ -5,20 +5,21 @@ package io.raftwire.raft.node.internal.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.internal.Wakeups;
+import io.raftwire.raft.internal.concurrent.ElasticPool;
+import io.raftwire.raft.internal.concurrent.SerialExecutor;
 import io.raftwire.raft.node.internal.NodeContexts;
 import io.raftwire.raft.node.internal.TestReplica;
-import io.raftwire.raft.node.internal.concurrent.ElasticPool;
-import io.raftwire.raft.node.internal.concurrent.SerialExecutor;
-import io.raftwire.raft.node.spi.Environment.Pool;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Schedulers;
+import org.slf4j.Logger;
+import reactor.core.Disposable;
 
 /** The bursts, and when they wake other threads, which only a busy host's rate would show. */
 class RaftWorkerTest implements ElasticPool.Threads {
@@ -32,7 +33,7 @@ class RaftWorkerTest implements ElasticPool.Threads {
   private final Queue<Runnable> logThread = new ArrayDeque<>();
   private final Queue<Runnable> applyThread = new ArrayDeque<>();
   private final ElasticPool pool =
-      new ElasticPool(this, Pool.APPLY, n -> n, new ElasticPool.Limits(1, 1, SECOND, SECOND));
+      new ElasticPool(this, "APPLY", new ElasticPool.Limits(1, 1, SECOND, SECOND), null);
   private final List<Throwable> errors = new ArrayList<>();
 
   @Test
@@ -130,9 +131,17 @@ class RaftWorkerTest implements ElasticPool.Threads {
   }
 
   @Override
-  public Scheduler thread(Pool pool, int number) {
-    return pool == Pool.APPLY ? Schedulers.fromExecutor(applyThread::add) : replica.timers;
+  public void start(int thread, Runnable turn) {
+    applyThread.add(turn);
   }
+
+  @Override
+  public Disposable schedule(Runnable task, long nanos) {
+    return replica.timers.schedule(task, nanos, TimeUnit.NANOSECONDS);
+  }
+
+  @Override
+  public void log(Consumer<Logger> line) {}
 
   @Override
   public long nanoTime() {
@@ -140,17 +149,12 @@ class RaftWorkerTest implements ElasticPool.Threads {
   }
 
   @Override
-  public int limit(String name, int usual) {
-    return usual;
+  public int maxBurst() {
+    return 64;
   }
 
   @Override
   public String owner() {
     return "host";
-  }
-
-  @Override
-  public void subscriberFailed(Throwable cause) {
-    errors.add(cause);
   }
 }
