@@ -88,8 +88,10 @@ public record SessionCommand(
   private static final byte VERSION = 10;
   private static final byte CALLER_VERSION = 11;
 
-  // Larger commands are not copied, and have an entry of their own.
+  // Larger commands are not copied into an entry, and have one of their own.
   private static final int MAX_COPY_BYTES = 4096;
+  // A received entry is a view of its message, of which a larger command is the main part.
+  private static final int MAX_VIEW_COPY_BYTES = 1 << 20;
   // Beyond this size, the cost of an entry no longer matters.
   private static final int MAX_SHARED_BYTES = 64 << 10;
 
@@ -218,9 +220,9 @@ public record SessionCommand(
         session, sequence, floor, issuedAt, retained, requestId, requestIdMillis, caller, command);
   }
 
-  /** Returns the command for the application, which must not keep a shared entry on the heap. */
+  /** Returns the command for the application, which must not keep other commands on the heap. */
   public ByteString ownCommand() {
-    return command.size() <= MAX_COPY_BYTES
+    return command.size() <= MAX_VIEW_COPY_BYTES
         ? UnsafeByteOperations.unsafeWrap(command.toByteArray())
         : command;
   }
