@@ -18,6 +18,7 @@ import io.raftwire.raft.Checkpoint;
 import io.raftwire.raft.LogWrite;
 import io.raftwire.raft.admin.Inspection.StoredReplica;
 import io.raftwire.raft.driver.ClusterMembers;
+import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.storage.DiskStorage;
 import io.raftwire.raftpb.ConfChange;
@@ -26,6 +27,8 @@ import io.raftwire.raftpb.ConfState;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.EntryType;
 import io.raftwire.raftpb.HardState;
+import io.raftwire.raftpb.Message;
+import io.raftwire.raftpb.MessageType;
 import io.raftwire.raftpb.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /** {@link RaftFiles} on a {@link DiskStorage}, whose log the test writes. */
 @Timeout(120)
@@ -279,6 +283,43 @@ class ComposedFilesTest {
       storage.close().block();
     }
     assertThat(foundingIds).doesNotHaveDuplicates().allMatch(id -> id < 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFormerLeaderThatSendsNoFoundingIdIsIgnoredDuringTheReplay(boolean withSnapshot)
+      throws IOException {
+    storeHistory();
+    if (withSnapshot) {
+      snapshotHistory();
+    }
+    RaftFiles.forceNewCluster(directory(), CLUSTER);
+    DiskStorage storage = open();
+    RaftDriver raft =
+        RaftDriver.builder(SELF, storage).config(config -> config.maxApplyingBytes(1)).build();
+    Sinks.Empty<Void> replaying = Sinks.empty();
+    Sinks.Empty<Void> released = Sinks.empty();
+    Mono<Void> pause = released.asMono().doFirst(replaying::tryEmitEmpty);
+    var running =
+        Mono.when(
+                raft.messages(),
+                raft.saveWith(storage::save),
+                raft.applyWith(work -> work.index() < 5 ? Mono.empty() : pause))
+            .toFuture();
+    Message.Builder heartbeat =
+        Message.newBuilder().setType(MessageType.MsgHeartbeat).setFrom(1).setTo(2).setTerm(1000);
+
+    long term =
+        replaying
+            .asMono()
+            .then(raft.process(heartbeat.build()))
+            .then(raft.status())
+            .blockOptional()
+            .orElseThrow()
+            .term();
+    released.tryEmitEmpty();
+    raft.stop().then(Mono.fromFuture(running)).then(storage.close()).block();
+    assertThat(term).isLessThan(1000);
   }
 
   private void assertAlone() throws IOException {

@@ -168,7 +168,7 @@ final class DriverLoop {
     // After a restart, the replay has to reach the founding id first.
     if (foundingId.isOpen()
         ? dispatched < storedCommit
-        : !foundingId.admits(message, node.leader(), members)) {
+        : !foundingId.admits(message, node.leader(), members) || mayBeFromFormerMember(message)) {
       return true;
     }
     readiness.received(message);
@@ -199,6 +199,18 @@ final class DriverLoop {
       processed(message);
     }
     return result != StepResult.INVALID_MESSAGE;
+  }
+
+  // Release 0.1.0 and Go send no founding id. The transport refuses such a former member only once
+  // its removal is published, and the replay of a forced log reaches that last.
+  private boolean mayBeFromFormerMember(Message message) {
+    long from = message.getFrom();
+    if (from == node.leader() || message.getVote() == foundingId.value()) {
+      return false;
+    }
+    return !members.contains(from)
+        && (dispatched < storedCommit
+            || (members.isRemoved(MemberId.of(from)) && members.voters().contains(id())));
   }
 
   private void processed(Message message) {
