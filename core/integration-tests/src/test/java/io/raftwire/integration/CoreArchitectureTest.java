@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.integration;
 
-import io.raftwire.raft.driver.RaftDriver;
-import io.raftwire.raft.driver.Commands;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
@@ -31,10 +29,11 @@ import io.raftwire.RaftTransport;
 import io.raftwire.raft.RawNode;
 import io.raftwire.raft.admin.RaftAdmin;
 import io.raftwire.raft.client.RaftClient;
+import io.raftwire.raft.driver.Commands;
+import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raft.host.RaftHostBuilder;
 import io.raftwire.raft.node.AbstractRaftBuilder;
 import io.raftwire.raft.node.RaftNodeBuilder;
-import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.internal.concurrent.Isolation;
 import io.raftwire.raft.node.internal.runtime.SystemEnvironment;
 import io.raftwire.raft.storage.DiskStorage;
@@ -149,7 +148,8 @@ class CoreArchitectureTest {
         .resideInAPackage("io.raftwire.raft.internal.rules")
         .should()
         .dependOnClassesThat(
-            resideInAnyPackage(NODE, STORAGE, "io.raftwire.raft.driver", DRIVER, "java.time..", "reactor..")
+            resideInAnyPackage(
+                    NODE, STORAGE, "io.raftwire.raft.driver", DRIVER, "java.time..", "reactor..")
                 .or(belongToAnyOf(System.class, Thread.class)))
         .check(CLASSES);
   }
@@ -235,10 +235,7 @@ class CoreArchitectureTest {
         // Isolation only inspects a thread, or clears its interrupt flag.
         .that(
             resideInAnyPackage(NODE, STORAGE, "io.raftwire.raft.client.internal")
-                .and(
-                    not(
-                        belongToAnyOf(
-                            SystemEnvironment.class, Isolation.class))))
+                .and(not(belongToAnyOf(SystemEnvironment.class, Isolation.class))))
         // It is a client, which runs outside of any node.
         .and()
         .haveNameNotMatching(ADMIN + ".internal.DefaultRaftAdmin")

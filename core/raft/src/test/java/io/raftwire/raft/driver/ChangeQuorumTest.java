@@ -50,11 +50,12 @@ class ChangeQuorumTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
-  void theLeaderAndAFollowerRefuseAChangeThatNeedsAVoterThatHasJustDied(long proposer) {
+  void theLeaderAndAFollowerRefuseAChangeThatNeedsAVoterThatIsDown(long proposer) {
     cluster.elect(3);
     RaftDriver raft = cluster.get(proposer).raft;
     raft.proposeConfChange(ClusterChanges.addLearner(MemberId.of(5), url(5))).block();
     cluster.get(3).stop();
+    cluster.pass(500);
 
     assertRefused(raft.proposeConfChange(addVoter(4)), "[3, 4]");
     assertRefused(raft.proposeConfChange(addVoter(5)), "[3, 5]");
@@ -68,6 +69,7 @@ class ChangeQuorumTest {
   void aVoterThatRunsIsAddedBesideADeadOne() {
     Member leader = cluster.elect(3);
     cluster.get(3).stop();
+    cluster.pass(500);
     cluster.get(4).start();
     cluster.get(2).raft.proposeConfChange(addVoter(4)).block();
     cluster.pass(1_000);
@@ -79,6 +81,7 @@ class ChangeQuorumTest {
   void aLeaderChecksAForwardedChangeItself() {
     Member leader = cluster.elect(3);
     cluster.lost = message -> message.getFrom() == 3 && message.getTo() == 1;
+    cluster.pass(500);
     cluster.get(2).raft.proposeConfChange(remove(2)).block();
     cluster.pass(5_000);
     assertThat(leader.members().voters()).hasSize(3);

@@ -229,6 +229,11 @@ class ComposedServiceTest {
   void aVoterIsAddedBesideADeadOneOnlyOnceItRuns() {
     Member four = new Member(4);
     ConfChange change = ClusterChanges.addVoter(four.id, four.url);
+    // After a restart, no response of the stopped member counts any more.
+    for (Member member : List.of(one, two)) {
+      member.stop();
+      member.start();
+    }
     for (Member proposer : List.of(one, two)) {
       assertThatThrownBy(() -> proposer.raft.proposeConfChange(change).block())
           .hasMessageContaining("would lose the quorum");

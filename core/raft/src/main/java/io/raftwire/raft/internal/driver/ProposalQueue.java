@@ -14,6 +14,8 @@ import io.raftwire.raftpb.ConfChangeV2;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.EntryType;
 import io.raftwire.raftpb.Message;
+import io.raftwire.raftpb.MessageType;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +46,8 @@ final class ProposalQueue {
   // That of the first change, and whether that change has had its turn since the last tick.
   private @Nullable VoterProbe probe;
   private boolean probing;
+  // The ticks since each follower's response to a heartbeat, up to half an election timeout.
+  private final Map<Long, Integer> responseAges = new HashMap<>();
 
   /**
    * Creates an empty queue.
@@ -109,9 +113,14 @@ final class ProposalQueue {
     if (probe != null) {
       probe.received(message);
     }
+    if (message.getType() == MessageType.MsgHeartbeatResp) {
+      responseAges.put(message.getFrom(), 0);
+    }
   }
 
   void tick() {
+    responseAges.replaceAll((follower, age) -> age + 1);
+    responseAges.values().removeIf(age -> 2 * age >= config.electionTicks());
     // The responses from before an interruption, such as an election, would be outdated.
     if (probe != null && !probing) {
       probe = null;
@@ -160,7 +169,7 @@ final class ProposalQueue {
       return propose(changes, proposal);
     }
     if (probe == null || !probe.proposal.equals(proposal)) {
-      probe = new VoterProbe(proposal, config, members, proposed);
+      probe = new VoterProbe(proposal, config, members, proposed, responseAges.keySet());
       transport.invite(proposed);
       ask(probe);
     }

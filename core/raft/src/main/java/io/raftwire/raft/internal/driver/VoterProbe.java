@@ -37,12 +37,23 @@ final class VoterProbe {
   private final long maxTicks;
   private long ticks;
 
-  VoterProbe(Object proposal, RaftConfig config, ClusterMembers present, ClusterMembers proposed) {
+  /**
+   * Creates a probe.
+   *
+   * @param responding those that need not be asked, since they have just responded to a heartbeat
+   */
+  VoterProbe(
+      Object proposal,
+      RaftConfig config,
+      ClusterMembers present,
+      ClusterMembers proposed,
+      Set<Long> responding) {
     this.proposal = proposal;
     this.present = present;
     this.proposed = proposed;
     quorums = Configuration.of(proposed.toSnapshot(0, 0).getConfState()).voters();
     maxTicks = (long) ELECTION_TIMEOUTS * config.electionTicks();
+    responded.addAll(responding);
     responded.add(config.id());
   }
 

@@ -3,14 +3,8 @@
 package io.raftwire.raft.node.internal.concurrent;
 
 import io.raftwire.raft.internal.concurrent.ElasticPool;
-import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
@@ -35,8 +29,7 @@ public final class StopSignals {
 
   public StopSignals(SupervisedEnvironment environment) {
     this.environment = environment;
-    this.spare =
-        new ElasticPool(new Threads(), Pool.RESULTS.name(), LIMITS, environment::subscriberFailed);
+    this.spare = environment.newSubscriberPool(thread -> FIRST_WORKER + thread, LIMITS);
   }
 
   /** Like {@code publishOn(results)}, with a task for each subscriber. */
@@ -48,39 +41,5 @@ public final class StopSignals {
                 .then(Mono.<Void>create(sink -> spare.execute(sink::success))));
     return IsolatedSubscriber.protect(
         signal.onErrorResume(cause -> turn.then(Mono.error(cause))).then(turn), environment);
-  }
-
-  private final class Threads implements ElasticPool.Threads {
-    @Override
-    public void start(int thread, Runnable turn) {
-      environment.thread(Pool.RESULTS, FIRST_WORKER + thread).schedule(turn);
-    }
-
-    @Override
-    public Disposable schedule(Runnable task, long nanos) {
-      return environment.scheduler(Pool.TIMER).schedule(task, nanos, TimeUnit.NANOSECONDS);
-    }
-
-    @Override
-    public void log(Consumer<Logger> line) {
-      environment
-          .scheduler(Pool.RAFT)
-          .schedule(() -> line.accept(LoggerFactory.getLogger(RaftNode.class)));
-    }
-
-    @Override
-    public long nanoTime() {
-      return environment.nanoTime();
-    }
-
-    @Override
-    public int maxBurst() {
-      return 1;
-    }
-
-    @Override
-    public String owner() {
-      return environment.owner();
-    }
   }
 }

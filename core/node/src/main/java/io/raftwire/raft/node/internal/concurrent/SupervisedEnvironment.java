@@ -95,6 +95,12 @@ public final class SupervisedEnvironment implements Environment {
     return new ElasticPool(new PoolThreads(pool, thread -> thread), pool.name(), limits, null);
   }
 
+  /** Returns a pool for subscribers, given the results worker for each of its thread numbers. */
+  ElasticPool newSubscriberPool(IntUnaryOperator workerOfThread, ElasticPool.Limits limits) {
+    PoolThreads threads = new PoolThreads(Pool.RESULTS, workerOfThread);
+    return new ElasticPool(threads, Pool.RESULTS.name(), limits, this::subscriberFailed);
+  }
+
   /** Returns a worker itself, without a queue in front of it. */
   public Scheduler thread(Pool pool, int worker) {
     return supervised(delegate.scheduler(pool, worker));
@@ -152,11 +158,7 @@ public final class SupervisedEnvironment implements Environment {
 
     ResultsQueue(int queue) {
       threads =
-          new ElasticPool(
-              new PoolThreads(Pool.RESULTS, thread -> thread * MAX_RESULTS_QUEUES + queue),
-              Pool.RESULTS.name(),
-              ElasticPool.SUBSCRIBERS,
-              SupervisedEnvironment.this::subscriberFailed);
+          newSubscriberPool(thread -> thread * MAX_RESULTS_QUEUES + queue, ElasticPool.SUBSCRIBERS);
     }
 
     @Override
