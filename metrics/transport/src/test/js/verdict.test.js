@@ -132,6 +132,26 @@ after(
 );
 
 after(
+  'a leader that requires an upgrade needs an operator',
+  {},
+  fixture => (fixture.reports[1].condition = 'upgrade required'),
+  'bad: Member 1 is not ready: upgrade required',
+);
+
+after(
+  'a member that requires an upgrade is not the reason for a missing leader',
+  {},
+  fixture => {
+    for (const report of Object.values(fixture.reports)) {
+      report.condition = 'no leader';
+      report.gauges['member.leader/1'] = 0;
+    }
+    fixture.reports[2].condition = 'upgrade required';
+  },
+  'bad: The cluster has no leader (and 1 more problem)',
+);
+
+after(
   'a snapshot explains its receiver and its link',
   {},
   fixture => {

@@ -162,7 +162,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} has not been ready for {{ $value | humanizeDuration }}"
-          description: "It has no contact with a leader that has a quorum, its state machine lags or hangs, or it does not vote yet or any more; raftwire-admin status names the reason. For a host, see raftwire_host_unready_groups."
+          description: "It has no contact with a leader that has a quorum, its state machine lags, hangs or needs a later release, or it does not vote yet or any more. The member's dashboard names the reason. For a host, see raftwire_host_unready_groups."
           runbook: "core/node/OPERATIONS.md#raftwirenotready"
       # A node or driver reports the lag of each member. A host reports only that of its slowest follower.
       - alert: RaftwireFollowerLagging

@@ -85,7 +85,13 @@ public enum MemberMeter implements DocumentedMeter {
       "Age of the stage's call in progress, or 0",
       STAGE),
   /** A driver's backlog. */
-  BACKLOG("raftwire.driver.backlog", GAUGE, "bytes", "Size of the entries not applied yet");
+  BACKLOG("raftwire.driver.backlog", GAUGE, "bytes", "Size of the entries not applied yet"),
+  /** Whether a driver waits for a later release of its application. */
+  UPGRADE_REQUIRED(
+      "raftwire.driver.upgrade.required",
+      GAUGE,
+      "",
+      "1 if this member has stopped applying until it runs a later release, otherwise 0");
 
   private final Definition definition;
 

@@ -70,6 +70,7 @@ public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
     reports.detail("condition", this::describeCondition);
     meters.gauge(MemberMeter.READY, () -> isReady() ? 1 : 0);
     meters.gauge(MemberMeter.UNREADY_TIME, () -> isReady() ? 0 : nanosSince(unreadySince));
+    meters.gauge(MemberMeter.UPGRADE_REQUIRED, () -> requiresUpgrade() ? 1 : 0);
     meters.counter(MemberMeter.LEADER_CHANGES);
     for (StageName stage : StageName.values()) {
       meters.timer(MemberMeter.STAGE_DURATION, stage.label());
@@ -98,6 +99,11 @@ public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
   private boolean isReady() {
     DriverStatus now = last;
     return now != null && now.condition() == Condition.READY && !isExpired();
+  }
+
+  private boolean requiresUpgrade() {
+    DriverStatus now = last;
+    return now != null && now.condition() == Condition.UPGRADE_REQUIRED;
   }
 
   private long nanosSince(@Nullable Long time) {

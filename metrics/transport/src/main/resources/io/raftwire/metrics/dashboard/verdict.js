@@ -165,8 +165,9 @@ class Diagnosis {
     } else if (voters.length && 2 * up.length <= voters.length) {
       this.#add('noQuorum', `${this.#subject([this.#own.id])} reaches no quorum${because}`);
     } else if (voters.length && !this.#leader && 2 * unknown.length <= voters.length) {
+      // A member that requires an upgrade still votes and leads, so it is not the cause.
       const sick = this.#cluster.reports.find(
-        ({condition}) => ![undefined, 'ready', 'no leader'].includes(condition),
+        ({condition}) => ![undefined, 'ready', 'no leader', 'upgrade required'].includes(condition),
       );
       const cause = because || (sick ? `: ${this.#notReady(sick.id)}` : '');
       if (sick && !because) this.#explained.add(sick.id);

@@ -23,6 +23,7 @@ import io.raftwire.raft.driver.ClusterChanges;
 import io.raftwire.raft.driver.DriverRecorder;
 import io.raftwire.raft.driver.DriverStatus;
 import io.raftwire.raft.driver.RaftDriver;
+import io.raftwire.raft.driver.UpgradeRequiredException;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.io.IOException;
@@ -226,6 +227,26 @@ class RaftDriverMetricsTest {
     one.raft.stop().subscribe();
     pass(100);
     assertThat(one.value(MemberMeter.STAGE_ACTIVE, "stage", stage)).isZero();
+  }
+
+  @Test
+  void aLeaderThatRequiresAnUpgradeIsNotReadyAndShowsNoHang() throws IOException {
+    Exception cause = new IllegalArgumentException("unknown command");
+    one.delays.put("apply", Mono.error(new UpgradeRequiredException("a later release", cause)));
+    propose(two, 10, 100);
+    pass(19_500);
+
+    assertThat(one.value(MemberMeter.UPGRADE_REQUIRED)).isOne();
+    assertThat(one.report().path("condition").asText()).isEqualTo("upgrade required");
+    assertThat(one.value(MemberMeter.READY)).isZero();
+    assertThat(one.value(MemberMeter.UNREADY_TIME)).isBetween(19.8, 20.2);
+    assertThat(one.value(MemberMeter.IS_LEADER)).isOne();
+    assertThat(one.value(MemberMeter.COMMITTED)).isEqualTo(14);
+    assertThat(one.value(MemberMeter.APPLIED)).isEqualTo(4);
+    assertThat(one.value(MemberMeter.STAGE_ACTIVE, "stage", "apply")).isZero();
+    assertThat(one.events()).noneMatch(event -> event.contains("hangs"));
+    assertThat(two.value(MemberMeter.UPGRADE_REQUIRED)).isZero();
+    assertThat(two.value(MemberMeter.READY)).isOne();
   }
 
   @Test
