@@ -12,7 +12,12 @@ import java.lang.annotation.Target;
 /**
  * Names the application version that has added a field, a subtype or an enum constant. A command or
  * a query that uses it, at any depth, has at least that {@linkplain Codec#applicationVersion
- * version}. So a command is refused before the log while any member runs an older release.
+ * version}. So a node or a host refuses a command before the log while any member runs an older
+ * release.
+ *
+ * <p>A service that is composed on a {@code RaftDriver} has no versions, and commits such a
+ * command. An older member cannot decode it, so it stops applying and is not ready until it is
+ * upgraded. There, use the addition only after all members run the new release.
  *
  * <p>A field with this annotation may be missing, as it is in older entries and snapshots. It then
  * has its default: what the class's initializer or the record's constructor gives it, or else zero,
