@@ -91,6 +91,30 @@
   </build>
 
   <profiles>
+    <!-- The operations guide uses the admin tool, which brings the node to the tests' class path. -->
+    <profile>
+      <id>long</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.raftwire</groupId>
+          <artifactId>raftwire-admin</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <excludes>
+                <exclude>**/ClassPathTest.java</exclude>
+              </excludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <id>interop</id>
       <properties>

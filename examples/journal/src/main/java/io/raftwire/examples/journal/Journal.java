@@ -35,8 +35,8 @@ final class Journal {
   final LineFile lines;
   final RaftDriver raft;
   final Commands<ByteString, Long> commands;
+  final RaftTransport transport;
   private final DiskStorage storage;
-  private final RaftTransport transport;
 
   Journal(
       MemberId id, PeerUrls url, Map<MemberId, PeerUrls> founders, Path dir, MeterRegistry meters) {

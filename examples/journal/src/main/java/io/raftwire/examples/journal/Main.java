@@ -3,10 +3,8 @@
 package io.raftwire.examples.journal;
 
 import static com.google.protobuf.ByteString.EMPTY;
+import static io.netty.handler.codec.http.HttpHeaderNames.CONTENT_LENGTH;
 import static io.raftwire.examples.journal.LineFile.HEADER_BYTES;
-import static io.raftwire.raft.driver.ClusterChanges.addVoter;
-import static io.raftwire.raft.driver.ClusterChanges.remove;
-import static io.raftwire.raft.driver.ClusterChanges.update;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
@@ -14,18 +12,15 @@ import com.google.protobuf.ByteString;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.handler.codec.http.HttpMethod;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
 import io.raftwire.metrics.dashboard.RaftwireDashboard;
-import io.raftwire.raft.driver.ClusterMembers;
-import io.raftwire.raft.driver.RaftDriver;
+import io.raftwire.raft.driver.DriverStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import reactor.core.publisher.Mono;
@@ -39,6 +34,7 @@ import reactor.netty.http.server.HttpServerRoutes;
 public final class Main {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final int MAX_URL_BYTES = 4096;
 
   // A comma at the start or after another one, with a URL after it.
   private static final Pattern GAP = Pattern.compile("(^|,)\\W*,.*\\w", Pattern.DOTALL);
@@ -55,17 +51,25 @@ public final class Main {
     PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     Journal journal =
         new Journal(id, PeerUrls.parse(args[1]), founders, Path.of("journal-" + id), meters);
+    Membership members = new Membership(journal.raft);
 
+    long maxLine = journal.transport.maxMessageBytes();
+    Mono<DriverStatus> status = journal.raft.statuses().next();
     Mono<Long> length = journal.raft.query(() -> journal.lines.length).timeout(TIMEOUT);
     Path file = journal.lines.path;
     HttpServerRoutes routes = HttpServerRoutes.newRoutes();
     routes.post("/init", (in, out) -> send(out, journal.raft.found(founders)));
     routes.post("/force-voting", (in, out) -> send(out, journal.raft.forceVoting()));
-    routes.post("/lines", (in, out) -> send(out, body(in).flatMap(journal.commands::propose)));
+    routes.post(
+        "/lines", (in, out) -> send(out, body(in, maxLine).flatMap(journal.commands::propose)));
     routes.get("/lines", (in, out) -> length.flatMapMany(n -> out.sendFile(file, HEADER_BYTES, n)));
-    routes.put("/members/{id}", (in, out) -> send(out, change(journal.raft, in)));
-    routes.put("/members/{id}/url", (in, out) -> send(out, move(journal.raft, in)));
-    routes.delete("/members/{id}", (in, out) -> send(out, change(journal.raft, in)));
+    routes.put(
+        "/members/{id}", (in, out) -> send(out, url(in).flatMap(url -> members.add(id(in), url))));
+    routes.put(
+        "/members/{id}/url",
+        (in, out) -> send(out, url(in).flatMap(url -> members.move(id(in), url))));
+    routes.delete("/members/{id}", (in, out) -> send(out, members.remove(id(in))));
+    routes.get("/ready", (in, out) -> status.flatMap(now -> ready(out, now)));
     routes.get("/metrics", (in, out) -> send(out, Mono.just(meters.scrape())));
     RaftwireDashboard.of(meters).mount(routes, "/dashboard");
     HttpServer http = HttpServer.create().host("127.0.0.1").port(Integer.parseInt(args[2]));
@@ -78,6 +82,7 @@ public final class Main {
     Mono<?> drained = Mono.fromRunnable(() -> server.disposeNow(Duration.ofSeconds(15)));
     Mono<Void> stopped = drained.then(journal.raft.close());
     Runtime.getRuntime().addShutdownHook(new Thread(stopped::block));
+    members.promote(id).subscribe();
     // Any other failure is thrown here, so the process exits with status 1.
     journal.run().onErrorComplete(MemberRemovedException.class).block();
   }
@@ -94,29 +99,31 @@ public final class Main {
     return founders;
   }
 
-  /** Adds or removes a voter, and returns the members once they show the change. */
-  private static Mono<ClusterMembers> change(RaftDriver raft, HttpServerRequest in) {
-    MemberId id = MemberId.parse(requireNonNull(in.param("id")));
-    boolean adds = in.method().equals(HttpMethod.PUT);
-    return body(in)
-        .map(url -> adds ? addVoter(id, PeerUrls.parse(url.toStringUtf8())) : remove(id))
-        .flatMap(raft::proposeConfChange)
-        .then(raft.members().filter(m -> adds ? m.voters().contains(id) : m.isRemoved(id)).next())
-        .timeout(TIMEOUT);
+  private static MemberId id(HttpServerRequest in) {
+    return MemberId.parse(requireNonNull(in.param("id")));
   }
 
-  /** Gives a member a new URL, and returns the members once they show it. */
-  private static Mono<ClusterMembers> move(RaftDriver raft, HttpServerRequest in) {
-    MemberId id = MemberId.parse(requireNonNull(in.param("id")));
-    return body(in)
-        .map(text -> PeerUrls.parse(text.toStringUtf8()))
-        .delayUntil(url -> raft.proposeConfChange(update(id, url)))
-        .flatMap(url -> raft.members().filter(m -> m.urls(id).equals(Optional.of(url))).next())
-        .timeout(TIMEOUT);
+  private static Mono<PeerUrls> url(HttpServerRequest in) {
+    return body(in, MAX_URL_BYTES).map(text -> PeerUrls.parse(text.toStringUtf8()));
   }
 
-  private static Mono<ByteString> body(HttpServerRequest in) {
-    return in.receive().asByteArray().map(ByteString::copyFrom).reduce(EMPTY, ByteString::concat);
+  /** Refuses a body by its declared length, or else as soon as its chunks exceed the limit. */
+  private static Mono<ByteString> body(HttpServerRequest in, long maxBytes) {
+    Mono<ByteString> tooLarge =
+        Mono.error(() -> new IllegalArgumentException("expected: at most " + maxBytes + " bytes"));
+    if (Long.parseLong(in.requestHeaders().get(CONTENT_LENGTH, "0")) > maxBytes) {
+      return tooLarge;
+    }
+    return in.receive()
+        .map(chunk -> ByteString.copyFrom(chunk.nioBuffer()))
+        .scan(EMPTY, ByteString::concat)
+        .takeUntil(body -> body.size() > maxBytes)
+        .last()
+        .flatMap(body -> body.size() > maxBytes ? tooLarge : Mono.just(body));
+  }
+
+  private static Mono<Void> ready(HttpServerResponse out, DriverStatus status) {
+    return send(out.status(status.ready() ? 200 : 503), Mono.just(status.condition()));
   }
 
   private static Mono<Void> fail(HttpServerResponse out, Throwable e) {

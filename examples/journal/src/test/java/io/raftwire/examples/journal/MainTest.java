@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.journal;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -12,11 +13,13 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -60,12 +63,60 @@ class MainTest {
             .POST(BodyPublishers.ofByteArray(new byte[] {(byte) 0xff}))
             .build();
     assertThat(members.http.send(binary, BodyHandlers.discarding()).statusCode()).isEqualTo(400);
+    assertThatABodyLargerThanTheHeapIsRefused();
     assertThat(members.call(1, "DELETE", "/members/x", "")).startsWith("400 ");
     assertThat(members.call(1, "GET", "/other", "")).startsWith("404 ");
     assertThat(succeed(1, "GET", "/lines", "")).isEqualTo("200 ");
 
     succeed(2, "POST", "/lines", "é");
     assertThat(succeed(1, "GET", "/lines", "")).matches("200 (é\n)+");
+  }
+
+  private void assertThatABodyLargerThanTheHeapIsRefused() throws Exception {
+    byte[] megabyte = "x".repeat(1 << 20).getBytes(UTF_8);
+    BodyPublisher chunked = BodyPublishers.ofByteArrays(Collections.nCopies(120, megabyte));
+    BodyPublisher declared = BodyPublishers.fromPublisher(chunked, 120L << 20);
+
+    for (BodyPublisher body : List.of(chunked, declared)) {
+      for (HttpRequest.Builder request :
+          List.of(
+              HttpRequest.newBuilder(members.uri(1, "/lines")).POST(body),
+              HttpRequest.newBuilder(members.uri(1, "/members/4")).PUT(body))) {
+        HttpResponse<String> response = members.http.send(request.build(), BodyHandlers.ofString());
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(response.body()).containsPattern("at most \\d+ bytes");
+      }
+    }
+    assertThat(members.output(1)).doesNotContain("OutOfMemoryError");
+  }
+
+  @Test
+  void aNewMemberVotesOnlyOnceItRunsAndAVoterStaysOne() throws Exception {
+    // Founder 3 is down, so a fourth voter that does not run would stop the cluster.
+    members.start(1);
+    members.start(2);
+    members.found();
+    succeed(2, "GET", "/lines", "");
+    String url = members.urls.get(3);
+
+    await()
+        .atMost(Members.PATIENCE)
+        .until(
+            () ->
+                members
+                    .call(2, "PUT", "/members/4", url)
+                    .startsWith(
+                        "503 java.util.concurrent.TimeoutException: member 4 is a learner"));
+    succeed(1, "POST", "/lines", "hello");
+    assertThat(members.call(1, "PUT", "/members/2", url))
+        .startsWith("400 ")
+        .contains("has the URL");
+
+    members.start(4);
+    assertThat(succeed(1, "PUT", "/members/4", url)).startsWith("200 the voters [1, 2, 3, 4] at");
+    assertThat(succeed(2, "PUT", "/members/4", url)).startsWith("200 the voters [1, 2, 3, 4] at");
+    succeed(4, "POST", "/lines", "needs the fourth vote");
+    assertThat(members.output(1).lines().filter(line -> line.contains("learners [4]"))).hasSize(1);
   }
 
   @Test
@@ -77,6 +128,7 @@ class MainTest {
 
     assertThat(metrics.headers().firstValue("Content-Type")).hasValue("text/plain; charset=utf-8");
     assertThat(metrics.body()).containsPattern("(?m)^# TYPE raftwire_\\w+ gauge$");
+    assertThat(members.call(1, "GET", "/ready", "")).isEqualTo("503 NO_LEADER\n");
     assertThat(members.call(1, "POST", "/init", "")).isEqualTo("200 ");
   }
 
