@@ -91,7 +91,11 @@ final class Membership {
   }
 
   private Mono<ClusterMembers> change(ConfChange change, Predicate<ClusterMembers> done) {
-    return raft.proposeConfChange(change).then(when(done)).timeout(TIMEOUT);
+    return raft.proposeConfChange(change)
+        // Too few voters have responded in time. The request is valid, and may succeed later.
+        .onErrorMap(IllegalStateException.class, e -> new TimeoutException(e.getMessage()))
+        .then(when(done))
+        .timeout(TIMEOUT);
   }
 
   private Mono<ClusterMembers> when(Predicate<ClusterMembers> done) {

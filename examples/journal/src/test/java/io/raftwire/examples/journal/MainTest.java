@@ -107,6 +107,7 @@ class MainTest {
                     .call(2, "PUT", "/members/4", url)
                     .startsWith(
                         "503 java.util.concurrent.TimeoutException: member 4 is a learner"));
+    assertThat(members.call(1, "DELETE", "/members/2", "")).startsWith("503 ").contains("quorum");
     succeed(1, "POST", "/lines", "hello");
     assertThat(members.call(1, "PUT", "/members/2", url))
         .startsWith("400 ")
