@@ -142,7 +142,9 @@ public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
             .map(Map.Entry::getValue)
             .max(Long::compare);
     meters.gaugeIfKnown(MemberMeter.FOLLOWER_LAG, maxLag.isPresent() ? maxLag::get : null);
-    meters.gaugeIfKnown(MemberMeter.BACKLOG, stopped ? null : status::backlogBytes);
+    // A driver that has stopped applying no longer counts the entries that it has yet to apply.
+    boolean applies = !stopped && !requiresUpgrade();
+    meters.gaugeIfKnown(MemberMeter.BACKLOG, applies ? status::backlogBytes : null);
     if (stopped) {
       callStarts.clear(); // The driver cancels a call that hangs, which then never ends.
     }

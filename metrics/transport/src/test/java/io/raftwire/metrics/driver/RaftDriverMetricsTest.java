@@ -244,6 +244,7 @@ class RaftDriverMetricsTest {
     assertThat(one.value(MemberMeter.COMMITTED)).isEqualTo(14);
     assertThat(one.value(MemberMeter.APPLIED)).isEqualTo(4);
     assertThat(one.value(MemberMeter.STAGE_ACTIVE, "stage", "apply")).isZero();
+    assertThat(one.value(MemberMeter.BACKLOG)).isNull();
     assertThat(one.events()).noneMatch(event -> event.contains("hangs"));
     assertThat(two.value(MemberMeter.UPGRADE_REQUIRED)).isZero();
     assertThat(two.value(MemberMeter.READY)).isOne();
