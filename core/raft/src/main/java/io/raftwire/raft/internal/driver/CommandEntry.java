@@ -38,7 +38,6 @@ public final class CommandEntry {
 
   private CommandEntry() {}
 
-  /** Returns the data of an entry. */
   public static ByteString encode(Header header, List<ByteString> commands) {
     int size = HEADER_BYTES;
     for (ByteString command : commands) {
