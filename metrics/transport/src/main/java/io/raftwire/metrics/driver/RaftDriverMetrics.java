@@ -70,6 +70,7 @@ public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
     reports.detail("condition", this::describeCondition);
     meters.gauge(MemberMeter.READY, () -> isReady() ? 1 : 0);
     meters.gauge(MemberMeter.UNREADY_TIME, () -> isReady() ? 0 : nanosSince(unreadySince));
+    meters.gauge(MemberMeter.UPGRADE_REQUIRED, () -> requiresUpgrade() ? 1 : 0);
     meters.counter(MemberMeter.LEADER_CHANGES);
     for (StageName stage : StageName.values()) {
       meters.timer(MemberMeter.STAGE_DURATION, stage.label());
@@ -98,6 +99,11 @@ public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
   private boolean isReady() {
     DriverStatus now = last;
     return now != null && now.condition() == Condition.READY && !isExpired();
+  }
+
+  private boolean requiresUpgrade() {
+    DriverStatus now = last;
+    return now != null && now.condition() == Condition.UPGRADE_REQUIRED;
   }
 
   private long nanosSince(@Nullable Long time) {
@@ -136,7 +142,9 @@ public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
             .map(Map.Entry::getValue)
             .max(Long::compare);
     meters.gaugeIfKnown(MemberMeter.FOLLOWER_LAG, maxLag.isPresent() ? maxLag::get : null);
-    meters.gaugeIfKnown(MemberMeter.BACKLOG, stopped ? null : status::backlogBytes);
+    // A driver that has stopped applying no longer counts the entries that it has yet to apply.
+    boolean applies = !stopped && !requiresUpgrade();
+    meters.gaugeIfKnown(MemberMeter.BACKLOG, applies ? status::backlogBytes : null);
     if (stopped) {
       callStarts.clear(); // The driver cancels a call that hangs, which then never ends.
     }
