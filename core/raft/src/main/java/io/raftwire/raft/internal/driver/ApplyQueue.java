@@ -4,6 +4,7 @@ package io.raftwire.raft.internal.driver;
 
 import io.raftwire.raft.Checkpoint;
 import io.raftwire.raft.EntryId;
+import io.raftwire.raft.RaftStatus;
 import io.raftwire.raft.RawNode;
 import io.raftwire.raft.driver.ClusterMembers;
 import io.raftwire.raft.driver.Committed;
@@ -95,6 +96,21 @@ final class ApplyQueue {
    */
   long passed() {
     return passed;
+  }
+
+  /** Returns the algorithm's status, with the application's applied index. */
+  RaftStatus status() {
+    RaftStatus status = node.status();
+    return new RaftStatus(
+        status.id(),
+        status.term(),
+        status.vote(),
+        status.softState(),
+        status.commit(),
+        applied,
+        status.leadTransferee(),
+        status.members(),
+        status.progress());
   }
 
   /** Removes the next snapshot, or the next batch of entries. */

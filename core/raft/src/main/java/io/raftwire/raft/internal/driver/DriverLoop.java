@@ -38,7 +38,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
@@ -165,16 +164,13 @@ final class DriverLoop {
    * @throws IllegalStateException if the message proves that this member's log is wrong
    */
   boolean step(Message message) {
-    // After a restart, the replay has to reach the founding id first.
-    if (foundingId.isOpen()
-        ? dispatched < storedCommit
-        : !foundingId.admits(message, node.leader(), members) || mayBeFromFormerMember(message)) {
+    if (!foundingId.admits(message, node.leader(), members, dispatched < storedCommit)) {
       return true;
     }
     readiness.received(message);
     proposals.received(message);
     MessageType type = message.getType();
-    if (type == MsgSnap && !isRestorable(message.getSnapshot())) {
+    if (type == MsgSnap && !Restores.isValid(message.getSnapshot(), members)) {
       return false;
     }
     // Heartbeats share the inbound flux, so an append cannot wait there. The leader sends it again.
@@ -201,18 +197,6 @@ final class DriverLoop {
     return result != StepResult.INVALID_MESSAGE;
   }
 
-  // Release 0.1.0 and Go send no founding id. The transport refuses such a former member only once
-  // its removal is published, and the replay of a forced log reaches that last.
-  private boolean mayBeFromFormerMember(Message message) {
-    long from = message.getFrom();
-    if (from == node.leader() || message.getVote() == foundingId.value()) {
-      return false;
-    }
-    return !members.contains(from)
-        && (dispatched < storedCommit
-            || (members.isRemoved(MemberId.of(from)) && members.voters().contains(id())));
-  }
-
   private void processed(Message message) {
     emptyStart.processed(message);
     if (!emptyStart.mayLead()) {
@@ -222,15 +206,6 @@ final class DriverLoop {
       followers.responded(message);
     } else if (UnsureVotes.isVoteResponse(message)) {
       unsureVotes.count(message);
-    }
-  }
-
-  // The algorithm does not read the URLs, and a fault in them would terminate the driver later.
-  private boolean isRestorable(Snapshot snapshot) {
-    try {
-      return !members.restore(snapshot.getMetadata()).voters().isEmpty();
-    } catch (IllegalArgumentException e) {
-      return false;
     }
   }
 
@@ -275,18 +250,7 @@ final class DriverLoop {
   }
 
   private boolean canServe() {
-    return findHang() == null && !restores.isRestoring();
-  }
-
-  /** Returns why this member cannot serve a request, or null if nothing hangs. */
-  private @Nullable Condition findHang() {
-    if (stages.save.hangs()) {
-      return Condition.SAVE_STAGE_HANGS;
-    }
-    if (stages.apply.hangs() || storageReads.hangs()) {
-      return Condition.APPLY_STAGE_HANGS;
-    }
-    return stages.messages.hangs() ? Condition.NO_LEADER : null;
+    return stages.findHang(storageReads) == null && !restores.isRestoring();
   }
 
   /** Passes on the work of one burst of tasks. */
@@ -510,19 +474,8 @@ final class DriverLoop {
     return MemberId.of(config.id());
   }
 
-  /** Returns the algorithm's status, with the application's applied index. */
   RaftStatus status() {
-    RaftStatus status = node.status();
-    return new RaftStatus(
-        status.id(),
-        status.term(),
-        status.vote(),
-        status.softState(),
-        status.commit(),
-        commits.applied(),
-        status.leadTransferee(),
-        status.members(),
-        status.progress());
+    return commits.status();
   }
 
   /** Returns the status for a recorder, and starts the next period of its senders. */
@@ -537,7 +490,7 @@ final class DriverLoop {
     if (halted) {
       return Condition.UPGRADE_REQUIRED;
     }
-    Condition hang = findHang();
+    Condition hang = stages.findHang(storageReads);
     boolean current =
         !restores.isRestoring()
             && !emptyStart.isUnsure()

@@ -90,9 +90,17 @@ public final class FoundingId {
    * Returns whether this member may process a message.
    *
    * @param leader the leader whose message this member has admitted last, or 0
+   * @param replaying whether this member has yet to reach its stored commit index after a restart
    * @throws IllegalStateException if it is from one of the members, which leads another founding
    */
-  boolean admits(Message message, long leader, ClusterMembers members) {
+  boolean admits(Message message, long leader, ClusterMembers members, boolean replaying) {
+    if (isOpen()) {
+      return !replaying; // The replay has to reach the id first.
+    }
+    boolean unidentified = message.getFrom() != leader && message.getVote() != id;
+    if (unidentified && mayBeFormerMember(message, members, replaying)) {
+      return false;
+    }
     if (!isKnown(id)) {
       return true;
     }
@@ -112,6 +120,16 @@ public final class FoundingId {
     throw new IllegalStateException(
         "the leader %s belongs to another founding of this cluster, which followed the loss of other members' storages. Each log may have acknowledged writes that the other lacks, so keep a copy of this member's storage. Then remove the member, and add one with a new id and an empty storage"
             .formatted(MemberId.of(message.getFrom())));
+  }
+
+  // Release 0.1.0 and Go send no id. The transport refuses such a former member only once its
+  // removal is published, and the replay of a forced log reaches that last.
+  private static boolean mayBeFormerMember(
+      Message message, ClusterMembers members, boolean replaying) {
+    boolean refused =
+        members.isRemoved(MemberId.of(message.getFrom()))
+            && members.voters().contains(MemberId.of(message.getTo()));
+    return refused || (replaying && !members.contains(message.getFrom()));
   }
 
   private static boolean isKnown(long id) {

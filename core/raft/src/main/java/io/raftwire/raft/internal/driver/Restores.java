@@ -3,6 +3,7 @@
 package io.raftwire.raft.internal.driver;
 
 import io.raftwire.raft.RawNode;
+import io.raftwire.raft.driver.ClusterMembers;
 import io.raftwire.raftpb.HardState;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
@@ -31,6 +32,15 @@ final class Restores {
   Restores(LongSupplier applied, Consumer<Snapshot> discard) {
     this.applied = applied;
     this.discard = discard;
+  }
+
+  // The algorithm does not read the URLs, and a fault in them would terminate the driver later.
+  static boolean isValid(Snapshot snapshot, ClusterMembers members) {
+    try {
+      return !members.restore(snapshot.getMetadata()).voters().isEmpty();
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
   }
 
   /** Notes that the application has to restore a snapshot. */

@@ -9,6 +9,7 @@ import io.raftwire.raft.LogWrite;
 import io.raftwire.raft.RaftConfig;
 import io.raftwire.raft.driver.Committed;
 import io.raftwire.raft.driver.DriverRecorder.StageName;
+import io.raftwire.raft.driver.DriverStatus.Condition;
 import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raft.driver.UpgradeRequiredException;
 import io.raftwire.raftpb.Message;
@@ -92,6 +93,17 @@ public final class Stages {
     messages.tick();
     save.tick();
     apply.tick();
+  }
+
+  /** Returns why this member cannot serve a request, or null if nothing hangs. */
+  @Nullable Condition findHang(StorageReads reads) {
+    if (save.hangs()) {
+      return Condition.SAVE_STAGE_HANGS;
+    }
+    if (apply.hangs() || reads.hangs()) {
+      return Condition.APPLY_STAGE_HANGS;
+    }
+    return messages.hangs() ? Condition.NO_LEADER : null;
   }
 
   /** Returns whether a call is in progress that does not hang. */
