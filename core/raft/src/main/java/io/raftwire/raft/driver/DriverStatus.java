@@ -99,7 +99,8 @@ public final class DriverStatus {
 
   /**
    * Returns the size of the entries that were appended since the start and are not applied yet,
-   * with 128 bytes of overhead for each. Proposals wait while it is 16 MiB or more.
+   * with 128 bytes of overhead for each. Proposals wait while it is 16 MiB or more. After {@link
+   * Condition#UPGRADE_REQUIRED}, it omits the entries that wait for the upgrade.
    */
   public long backlogBytes() {
     return backlogBytes;
