@@ -47,14 +47,16 @@ final class ComposedForce {
   private final ConfChange addition;
   private final List<ConfChange> removals = new ArrayList<>();
 
-  private ComposedForce(GroupLog old, MemberId self) throws IOException {
+  private ComposedForce(GroupLog old, MemberId self, boolean isCopy) throws IOException {
     this.old = old;
     this.self = self;
     snapshot = old.snapshot().orElseThrow();
     ComposedMembers members = new ComposedMembers(old);
+    // With a copy's URL, the members that join it would dial the original, which may still run.
     addition =
         members
             .urls(self)
+            .filter(urls -> !isCopy)
             .map(urls -> ClusterChanges.addVoter(self, urls))
             .orElse(withoutUrls(ConfChangeAddNode, self));
     for (MemberId former : members.ids()) {
@@ -71,7 +73,7 @@ final class ComposedForce {
   }
 
   /** Forces a directory that the caller has locked and verified. Blocks on the disk. */
-  static void force(Path directory, long directoryId) throws IOException {
+  static void force(Path directory, long directoryId, boolean isCopy) throws IOException {
     LogReplacement replacement = new LogReplacement(directory);
     replacement.finish();
     DirectoryReader reader = new DirectoryReader(directory);
@@ -84,7 +86,7 @@ final class ComposedForce {
     }
     replacement.replace(
         new Owner(owner.kind(), owner.id(), owner.cluster(), directoryId),
-        new ComposedForce(old, owner.id())::writeTo);
+        new ComposedForce(old, owner.id(), isCopy)::writeTo);
   }
 
   private boolean hasSnapshot() {

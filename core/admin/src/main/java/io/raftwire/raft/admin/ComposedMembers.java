@@ -88,7 +88,7 @@ final class ComposedMembers {
         state.getVotersOutgoingList().stream().map(MemberId::of).toList());
   }
 
-  /** Returns the other members at the last index. */
+  /** Returns the members at the last index whose URLs are not known. */
   List<MemberId> withoutUrls() {
     return current().stream().filter(id -> last.urls(id).isEmpty()).toList();
   }

@@ -322,8 +322,8 @@ public final class RaftFiles {
   /**
    * Like {@link #forceNewCluster(Path, ClusterId)}, for a copy of a stopped member's directory. It
    * ends no cluster, so the copy can run at a spare URL beside the original one. Like a restored
-   * member, it waits while another initial member belongs to a cluster. For a composed service, the
-   * two methods do the same.
+   * member, it waits while another initial member belongs to a cluster. The copy of a composed
+   * service's member forgets its URL, so give it one with {@code ClusterChanges.update}.
    *
    * <p><b>Never start a copy without this call.</b> It has forgotten its votes and its later
    * writes, and could make its cluster lose acknowledged commands.
@@ -347,7 +347,7 @@ public final class RaftFiles {
                     directory, replica.cluster(), ended, isCopy ? "that was copied" : "to end"));
       }
       if (found.kind() == Inspection.Kind.COMPOSED) {
-        ComposedForce.force(directory, random.nextLong(1, Long.MAX_VALUE));
+        ComposedForce.force(directory, random.nextLong(1, Long.MAX_VALUE), isCopy);
         return ended;
       }
       // The next start would ask about the wrong cluster, and could end a running one.

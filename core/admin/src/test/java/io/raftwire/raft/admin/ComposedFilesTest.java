@@ -260,8 +260,11 @@ class ComposedFilesTest {
     assertAlone();
 
     RaftFiles.forceCopy(directory(), CLUSTER);
-    assertThat(dump()).doesNotContain(forced.get(1)).containsSequence(forced.subList(2, 10));
-    assertAlone();
+    assertThat(dump())
+        .doesNotContain(forced.get(1))
+        .containsSequence(forced.subList(2, 10))
+        .noneMatch(line -> line.contains("http"));
+    assertThat(inspect().membersWithoutUrls()).containsExactly(SELF);
   }
 
   @Test

@@ -70,9 +70,9 @@ import reactor.core.scheduler.Scheduler;
  * <p><b>Threads.</b> All methods may be called from any thread, and none blocks. Each {@code Mono}
  * is cold. Each subscription is one request, except that all those of {@link #propose} share one.
  * The algorithm, the save stage and the apply stage each have a daemon thread, and the stages may
- * block theirs. The results of requests arrive on a fourth thread. A subscriber that keeps it for a
- * second is logged, and a spare thread takes over, up to 256. The stages terminate on a fifth, so
- * their subscribers may wait for {@link #stop}.
+ * block theirs. The results of requests arrive on a fourth thread. If a subscriber keeps it for 200
+ * ms, a spare thread takes over, up to 256. After a second, its stack is logged. The stages
+ * terminate on a fifth, so their subscribers may wait for {@link #stop}.
  *
  * <p><b>Slow stages.</b> A slow stage delays no heartbeat. A call <i>hangs</i> once it has taken
  * four election timeouts more than twice the previous call, or up to twelve for a large batch. The
@@ -275,9 +275,10 @@ public final class RaftDriver implements Raft {
    * the leader has applied the previous one, and until a quorum of the present voters responds.
    * Each subscription proposes it again, so a {@code retry} repeats a change that was lost.
    *
-   * <p>This member first asks the voters that the change would leave. Unless a quorum of them
-   * responds within two election timeouts, it refuses the change. A sole voter accepts a new one
-   * that has not started, but proposes it only once that responds.
+   * <p>This member first asks the resulting voters, apart from those that have just responded to
+   * its heartbeat. Unless a quorum of them responds within two election timeouts, it refuses the
+   * change. A sole voter accepts a new one that has not started, but proposes it only once that
+   * responds. A further change withdraws it.
    *
    * @return as {@link #propose}. The change has succeeded when {@link #members} shows it. Fails
    *     with an {@link IllegalArgumentException} if the members that this one knows do not allow
@@ -475,8 +476,8 @@ public final class RaftDriver implements Raft {
   @FunctionalInterface
   public interface BlockingApply {
     /**
-     * Restores a snapshot or applies commands, on the apply stage's thread. An exception terminates
-     * the driver.
+     * Restores a snapshot or applies commands, on the apply stage's thread. An exception other than
+     * an {@link UpgradeRequiredException} terminates the driver.
      */
     void apply(Committed work) throws Exception;
   }

@@ -89,20 +89,27 @@ class ChangeQuorumTest {
   }
 
   @Test
-  void aSoleVoterServesAndChangesItsMembersWhileASecondOneHasNotStarted() {
+  void aSoleVoterServesUntilASecondOneStarts() {
     Member sole = cluster.elect(1);
     sole.raft.proposeConfChange(addVoter(2)).repeat(3).subscribe();
     cluster.pass(60_000);
     assertCommits();
 
-    sole.raft.proposeConfChange(ClusterChanges.addLearner(MemberId.of(3), url(3))).subscribe();
-    cluster.pass(2_500);
-    assertThat(sole.members().learners()).hasSize(1);
-    assertThat(sole.members().voters()).hasSize(1);
-
     cluster.get(2).start();
     cluster.pass(1_000);
     assertThat(sole.members().voters()).hasSize(2);
+    assertCommits();
+  }
+
+  @Test
+  void aFurtherChangeWithdrawsASecondVoterThatHasNotStarted() {
+    Member sole = cluster.elect(1);
+    sole.raft.proposeConfChange(addVoter(9)).block();
+    cluster.get(2).start();
+    sole.raft.proposeConfChange(addVoter(2)).subscribe();
+    cluster.pass(60_000);
+
+    assertThat(sole.members().voters()).containsExactly(MemberId.of(1), MemberId.of(2));
     assertCommits();
   }
 }

@@ -197,6 +197,15 @@ class DriverCallersTest {
   }
 
   @Test
+  @Tag("long")
+  void aSubscriberOfTheMessagesDoesNotHoldUpTheClose() {
+    RaftDriver raft = leader();
+    raft.messages().doOnComplete(this::block).subscribe();
+    raft.messages().repeat(() -> !released.get()).subscribe();
+    StepVerifier.create(raft.close()).expectComplete().verify(PATIENCE);
+  }
+
+  @Test
   void aSubscriberOfTheCloseDelaysNoOther() {
     RaftDriver raft = leader();
     Mono<Void> closes =

@@ -244,9 +244,9 @@ class EmptiedMemberTest {
   void aSingleVoterGrowsWithMembersThatStartLate() {
     Member first = cluster.elect(1);
     first.raft.proposeConfChange(ClusterChanges.addVoter(MemberId.of(2), url(2))).subscribe();
-    first.raft.proposeConfChange(ClusterChanges.addVoter(MemberId.of(3), url(3))).subscribe();
     cluster.pass(10_000);
     cluster.get(2).start();
+    first.raft.proposeConfChange(ClusterChanges.addVoter(MemberId.of(3), url(3))).subscribe();
     cluster.pass(10_000);
     assertCommits(cluster.get(3).start(), 1);
     assertThat(first.members().voters()).hasSize(3);

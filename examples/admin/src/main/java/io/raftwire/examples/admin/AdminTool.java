@@ -516,7 +516,8 @@ public final class AdminTool {
     if (composed) {
       return "The member is the only voter of cluster %s. Start it with its id and founders unchanged"
           + (copy ? ", at a spare URL if the original cluster still runs" : "")
-          + ". Then add members with new ids and empty directories.";
+          + (copy ? ". Then give it its URL with ClusterChanges.update, and add" : ". Then add")
+          + " members with new ids and empty directories.";
     }
     return copy
         ? "Start the copy at a spare URL, as its only initial member, to form cluster %s. Leave the other members as they are."

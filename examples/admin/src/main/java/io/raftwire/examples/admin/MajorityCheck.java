@@ -47,13 +47,17 @@ record MajorityCheck(
    *     responds with anything but its status
    */
   void requireLost(StoredReplica replica, Set<MemberId> lost) {
-    if (!replica.membersWithoutUrls().isEmpty()) {
+    List<MemberId> unknown =
+        replica.membersWithoutUrls().stream().filter(id -> !id.equals(replica.member())).toList();
+    if (!unknown.isEmpty()) {
       terminal.err.println(
           "warning: the members %s have no stored URL; make sure that they are stopped"
-              .formatted(replica.membersWithoutUrls()));
+              .formatted(unknown));
     }
     List<GroupStatus> running =
         Flux.fromIterable(replica.members().all().values())
+            // The force takes the directory's lock, which shows whether its own member runs.
+            .filter(member -> !composed || !member.id().equals(replica.member()))
             .flatMap(member -> status(member, replica.cluster(), lost.contains(member.id())))
             .filter(GroupStatus::running)
             .takeUntil(one -> one.leader().isPresent())
@@ -89,7 +93,7 @@ record MajorityCheck(
     }
     String doubt =
         composed
-            ? "member %s may be running, since %3$s accepts connections (expected: that all members are stopped; give --lost %1$s if you are sure that it is lost, or --copy to run a copy beside its cluster)"
+            ? "member %s may be running, since %3$s accepts connections (expected: that you stop all members first; give --lost %1$s if you are sure that it is lost, or --copy to run a copy beside its cluster)"
             : "member %s may be running: %s (expected: its status, or no connection; give --secret-file, or --cacert, --cert and --key for mutual TLS, or --lost %1$s if you are sure that it is lost)";
     return RaftAdmin.connect(transport, member.urls(), TIMEOUT)
         .onErrorResume(

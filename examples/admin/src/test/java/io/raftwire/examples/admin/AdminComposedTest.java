@@ -64,10 +64,10 @@ class AdminComposedTest {
     String state = "";
 
     Part(int id) {
-      this(id, id, lab.directory(id), cluster, Map.of());
+      this(id, id, lab.directory(id), cluster);
     }
 
-    Part(int id, int url, Path directory, ClusterId of, Map<MemberId, PeerUrls> moved) {
+    Part(int id, int url, Path directory, ClusterId of) {
       storage = DiskStorage.create(directory, MemberId.of(id), of);
       transport =
           RaftHttpTransport.create(
@@ -79,7 +79,6 @@ class AdminComposedTest {
           RaftDriver.builder(MemberId.of(id), storage)
               .tickInterval(Duration.ofMillis(20))
               .snapshotCatchUpEntries(0)
-              .peerUrls(moved)
               .build();
       commands = Commands.create(raft, ByteString::toStringUtf8);
       Mono<Void> stages =
@@ -253,12 +252,12 @@ class AdminComposedTest {
       Path restored = copy(backup, "restored-" + joiner);
       assertThat(lab.ok("force-new-cluster", restored, "--cluster", cluster, "--copy", "-y"))
           .contains("spare URL");
-      Map<MemberId, PeerUrls> moved = Map.of(MemberId.of(3), urls(9));
-      Part first = new Part(3, 9, restored, cluster, moved);
+      Part first = new Part(3, 9, restored, cluster);
       first.add("" + joiner);
       first.addLearner(joiner);
-      Part second = new Part(joiner, joiner, lab.directory(joiner), cluster, moved);
+      Part second = new Part(joiner, joiner, lab.directory(joiner), cluster);
       assertThat(second.read()).isEqualTo("a" + joiner);
+      assertThat(second.transport.peers()).noneMatch(peer -> peer.urls().equals(urls(3)));
       second.close();
       first.close();
     }
@@ -271,7 +270,7 @@ class AdminComposedTest {
     Part member = found().get(0);
     member.addLearner(4);
     ClusterId wrong = ClusterId.of("demo", PeerUrls.parseMembers(lab.members(1, 2, 3, 4)));
-    Part mistaken = new Part(4, 4, lab.directory(4), wrong, Map.of());
+    Part mistaken = new Part(4, 4, lab.directory(4), wrong);
     mistaken.raft.status().block(PATIENCE);
     mistaken.close();
     assertThat(lab.json("inspect", lab.directory(4)).get("cluster").asText())

@@ -107,18 +107,17 @@ public final class Main {
     return body(in, MAX_URL_BYTES).map(text -> PeerUrls.parse(text.toStringUtf8()));
   }
 
-  /** Refuses a body by its declared length, or else as soon as its chunks exceed the limit. */
+  /** Refuses a body by its declared length, or else discards the chunks past the limit. */
   private static Mono<ByteString> body(HttpServerRequest in, long maxBytes) {
     Mono<ByteString> tooLarge =
         Mono.error(() -> new IllegalArgumentException("expected: at most " + maxBytes + " bytes"));
     if (Long.parseLong(in.requestHeaders().get(CONTENT_LENGTH, "0")) > maxBytes) {
       return tooLarge;
     }
+    // A client that is still sending would get a reset instead of the response.
     return in.receive()
         .map(chunk -> ByteString.copyFrom(chunk.nioBuffer()))
-        .scan(EMPTY, ByteString::concat)
-        .takeUntil(body -> body.size() > maxBytes)
-        .last()
+        .reduce(EMPTY, (body, chunk) -> body.size() > maxBytes ? body : body.concat(chunk))
         .flatMap(body -> body.size() > maxBytes ? tooLarge : Mono.just(body));
   }
 

@@ -41,10 +41,10 @@ final class Membership {
     return raft.readIndex()
         .then(raft.members().next())
         .flatMap(members -> addIfAbsent(members, id, url))
-        .timeout(TIMEOUT)
+        .timeout(TIMEOUT, timedOut("no leader has confirmed the change"))
         .then(
             when(members -> members.voters().contains(id))
-                .timeout(TIMEOUT, Mono.error(new TimeoutException(missing.formatted(id, url)))));
+                .timeout(TIMEOUT, timedOut(missing.formatted(id, url))));
   }
 
   private Mono<ClusterMembers> addIfAbsent(ClusterMembers members, MemberId id, PeerUrls url) {
@@ -95,7 +95,11 @@ final class Membership {
         // Too few voters have responded in time. The request is valid, and may succeed later.
         .onErrorMap(IllegalStateException.class, e -> new TimeoutException(e.getMessage()))
         .then(when(done))
-        .timeout(TIMEOUT);
+        .timeout(TIMEOUT, timedOut("no leader has confirmed the change"));
+  }
+
+  private static Mono<ClusterMembers> timedOut(String reason) {
+    return Mono.error(() -> new TimeoutException(reason));
   }
 
   private Mono<ClusterMembers> when(Predicate<ClusterMembers> done) {

@@ -9,6 +9,7 @@ import io.raftwire.internal.TransportThreads;
 import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.internal.concurrent.SerialExecutor;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -20,12 +21,15 @@ import reactor.core.Disposables;
 import reactor.core.scheduler.Scheduler;
 
 /** The threads of one driver, or the scheduler that replaces them all. Thread-safe. */
-final class DriverThreads implements ElasticPool.Threads {
+final class DriverThreads {
 
   private static final Logger log = LoggerFactory.getLogger(RaftDriver.class);
 
   // The requests that the subscribers of one turn make share an entry.
   private static final int MAX_RESULTS_IN_TURN = 4096;
+
+  private static final ElasticPool.Limits RESULTS =
+      new ElasticPool.Limits(1, 256, Duration.ofMillis(200), Duration.ofSeconds(1));
 
   /** Runs the algorithm, in bursts. */
   final Executor tasks;
@@ -33,7 +37,7 @@ final class DriverThreads implements ElasticPool.Threads {
   /** Runs the subscribers of requests. Its tasks overlap if one blocks. */
   final Executor results;
 
-  /** Terminates the stages in order. Their subscribers may wait for the stop. */
+  /** Terminates the stages, in order unless a subscriber blocks. Those may wait for the stop. */
   final Executor terminalSignals;
 
   /** Runs each task on a thread of its own, for what must not wait for any subscriber. */
@@ -45,7 +49,6 @@ final class DriverThreads implements ElasticPool.Threads {
 
   private final DriverSettings settings;
   private final Scheduler timer;
-  private final IntFunction<Scheduler> resultThreads;
 
   /**
    * Creates the executors, whose threads start with their first task.
@@ -59,14 +62,23 @@ final class DriverThreads implements ElasticPool.Threads {
     saver = orCustom(TransportThreads.writer(name("save")));
     applier = orCustom(TransportThreads.contextFree(name("apply")));
     timer = orCustom(TransportThreads.TIMER);
-    resultThreads = TransportThreads.nonBlocking(name("results"));
-    Scheduler termination = orCustom(TransportThreads.contextFree(name("termination")));
-    Consumer<Throwable> unsignalled =
-        cause -> log.error("{}: a subscriber could not be signalled", owner(), cause);
+    Scheduler termination = TransportThreads.contextFree(name("termination"));
     tasks = new SerialExecutor(burst -> run(algorithm, burst, terminate), afterBurst, terminate);
-    results = new ElasticPool(this, "RESULTS", ElasticPool.SUBSCRIBERS, unsignalled);
-    terminalSignals = new SerialExecutor(burst -> run(termination, burst), () -> {}, unsignalled);
+    results = pool("RESULTS", RESULTS, TransportThreads.nonBlocking(name("results")));
+    terminalSignals =
+        pool(
+            "TERMINATION",
+            ElasticPool.SUBSCRIBERS,
+            thread -> thread == 0 ? termination : TransportThreads.WORKERS);
     workers = task -> run(orCustom(TransportThreads.WORKERS), task);
+  }
+
+  private Executor pool(String name, ElasticPool.Limits limits, IntFunction<Scheduler> threads) {
+    return new ElasticPool(
+        new PoolThreads(threads),
+        name,
+        limits,
+        cause -> log.error("{}: a subscriber could not be signalled", settings.id(), cause));
   }
 
   private String name(String job) {
@@ -91,13 +103,8 @@ final class DriverThreads implements ElasticPool.Threads {
     }
   }
 
-  @Override
-  public void start(int thread, Runnable turn) {
-    run(orCustom(resultThreads.apply(thread)), turn);
-  }
-
-  @Override
-  public Disposable schedule(Runnable task, long nanos) {
+  /** Runs a task that does not block after some nanoseconds, beside the algorithm's thread. */
+  Disposable schedule(Runnable task, long nanos) {
     try {
       return timer.schedule(task, nanos, NANOSECONDS);
     } catch (RejectedExecutionException e) {
@@ -105,23 +112,41 @@ final class DriverThreads implements ElasticPool.Threads {
     }
   }
 
-  @Override
-  public void log(Consumer<Logger> line) {
-    workers.execute(() -> line.accept(log));
-  }
+  private final class PoolThreads implements ElasticPool.Threads {
+    private final IntFunction<Scheduler> threads;
 
-  @Override
-  public long nanoTime() {
-    return timer.now(NANOSECONDS);
-  }
+    PoolThreads(IntFunction<Scheduler> threads) {
+      this.threads = threads;
+    }
 
-  @Override
-  public int maxBurst() {
-    return MAX_RESULTS_IN_TURN;
-  }
+    @Override
+    public void start(int thread, Runnable turn) {
+      run(orCustom(threads.apply(thread)), turn);
+    }
 
-  @Override
-  public String owner() {
-    return settings.id().toString();
+    @Override
+    public Disposable schedule(Runnable task, long nanos) {
+      return DriverThreads.this.schedule(task, nanos);
+    }
+
+    @Override
+    public void log(Consumer<Logger> line) {
+      workers.execute(() -> line.accept(log));
+    }
+
+    @Override
+    public long nanoTime() {
+      return timer.now(NANOSECONDS);
+    }
+
+    @Override
+    public int maxBurst() {
+      return MAX_RESULTS_IN_TURN;
+    }
+
+    @Override
+    public String owner() {
+      return settings.id().toString();
+    }
   }
 }

@@ -6,7 +6,9 @@ import static io.raftwire.raftpb.MessageType.MsgApp;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftwire.MemberId;
+import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.driver.ClusterMembers;
+import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raftpb.ConfChange;
 import io.raftwire.raftpb.ConfChangeType;
 import io.raftwire.raftpb.Entry;
@@ -15,6 +17,8 @@ import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.raftpb.SnapshotMetadata;
 import java.util.concurrent.ThreadLocalRandom;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the logs of two foundings apart. Those have the same cluster id, members and terms, so Raft
@@ -24,6 +28,8 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 public final class FoundingId {
 
+  private static final Logger log = LoggerFactory.getLogger(RaftDriver.class);
+
   // This member has not reached the entry with the id.
   private static final long OPEN = 0;
   // A snapshot of Go's has replaced that entry.
@@ -31,6 +37,7 @@ public final class FoundingId {
   // The first leader was of Go or of release 0.1.0, and has committed no id.
   private static final long NONE = 2;
 
+  private final LogLimiter foreigners = new LogLimiter();
   private volatile long id = OPEN;
 
   /** Returns the value for a snapshot's metadata. From any thread. */
@@ -91,7 +98,7 @@ public final class FoundingId {
    *
    * @param leader the leader whose message this member has admitted last, or 0
    * @param replaying whether this member has yet to reach its stored commit index after a restart
-   * @throws IllegalStateException if it is from one of the members, which leads another founding
+   * @throws IllegalStateException if it is from one of the voters, which leads another founding
    */
   boolean admits(Message message, long leader, ClusterMembers members, boolean replaying) {
     if (isOpen()) {
@@ -111,15 +118,21 @@ public final class FoundingId {
       return true;
     }
     MessageType type = message.getType();
+    MemberId from = MemberId.of(message.getFrom());
     // What is left of a cluster after a force must not terminate its successor.
     if (type == MessageType.MsgVote
         || type == MessageType.MsgPreVote
-        || !members.contains(message.getFrom())) {
+        || !members.voters().contains(from)) {
+      foreigners.warn(
+          log,
+          "{}: ignores member {}, which belongs to another founding of this cluster, such as the one before a force. Stop that member",
+          MemberId.of(message.getTo()),
+          from);
       return false;
     }
     throw new IllegalStateException(
         "the leader %s belongs to another founding of this cluster, which followed the loss of other members' storages. Each log may have acknowledged writes that the other lacks, so keep a copy of this member's storage. Then remove the member, and add one with a new id and an empty storage"
-            .formatted(MemberId.of(message.getFrom())));
+            .formatted(from));
   }
 
   // Release 0.1.0 and Go send no id. The transport refuses such a former member only once its

@@ -56,13 +56,16 @@ final class LatestValue<T> {
 
   /** Emits the present value on the subscriber's thread, and then the changes as results. */
   Flux<T> flux() {
-    // A subscriber that retries after the end then spins on one thread, where it is logged.
-    return Flux.defer(
-            () ->
-                Flux.concat(Mono.justOrEmpty(latest), ending == null ? later() : changes.asFlux()))
+    return Flux.defer(this::fromNow)
         .distinctUntilChanged(key)
         .concatWith(Mono.defer(() -> requireNonNull(ending)))
         .onBackpressureLatest();
+  }
+
+  // Without the lock, the sink might still replay a value that precedes the latest one.
+  private synchronized Flux<T> fromNow() {
+    // A subscriber that retries after the end spins on one thread, where it is logged.
+    return ending != null ? changes.asFlux() : later().startWith(Mono.justOrEmpty(latest));
   }
 
   private Flux<T> later() {

@@ -6,6 +6,7 @@ import io.raftwire.raft.RaftConfig;
 import io.raftwire.raftpb.Message;
 import java.util.concurrent.Executor;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.core.publisher.SignalType;
 import reactor.core.publisher.Sinks;
 
@@ -45,13 +46,14 @@ final class MessageStage {
               if (signal == SignalType.CANCEL && sink.currentSubscriberCount() == 0) {
                 tasks.execute(terminate);
               }
-            });
+            })
+        // With a task of its own, a subscriber that blocks at the completion holds up no other.
+        .concatWith(Mono.create(completion -> signals.execute(completion::success)));
   }
 
   /** Emits a message, and returns whether a subscriber took it. */
   boolean send(Message message) {
-    // After the close, an emission could collide with the completion, which would then be lost.
-    boolean taken = !closed && sink.tryEmitNext(message).isSuccess();
+    boolean taken = sink.tryEmitNext(message).isSuccess();
     missed = !taken;
     return taken;
   }
@@ -66,6 +68,6 @@ final class MessageStage {
 
   void close() {
     closed = true;
-    signals.execute(sink::tryEmitComplete);
+    sink.tryEmitComplete();
   }
 }

@@ -76,8 +76,13 @@ final class ProposalQueue {
     // A copy that waited here would take the capacity of the follower's new proposals.
     if (isCopy) {
       proposal.settle(MonoSink::success);
+    } else if (changesIn(message).isEmpty()) {
+      forwarded.put(proposal, message);
     } else {
-      (changesIn(message).isEmpty() ? forwarded : changes).put(proposal, message);
+      changes.put(proposal, message);
+      if (probe != null && probe.hasExpired()) {
+        probe = null; // A second voter gets a last chance, before this change withdraws it.
+      }
     }
   }
 
@@ -178,24 +183,19 @@ final class ProposalQueue {
   }
 
   private boolean decide(SharedProposal<Void> proposal, VoterProbe current) {
-    if (current.hasQuorum()) {
+    // An accepted change must not outlive its sole voter, or a mistyped id would become a voter.
+    if (current.hasQuorum() && (proposal.isAwaited() || current.addsSecondVoter())) {
       probe = null;
       return propose(changes, proposal);
     }
     if (current.addsSecondVoter() && proposal.isAwaited()) {
       log.info(
-          "{}: adds the voters {} once they respond", MemberId.of(config.id()), current.missing());
+          "{}: adds the voters {} once they respond, unless a further change is proposed first",
+          MemberId.of(config.id()),
+          current.missing());
       proposal.settle(MonoSink::success);
     }
-    if (!current.hasExpired()) {
-      return false;
-    }
-    if (current.addsSecondVoter()) {
-      // It is accepted, so it only lets the other changes go first. A retry takes its place.
-      Message change = requireNonNull(changes.remove(proposal));
-      if (!changes.containsValue(change)) {
-        changes.put(proposal, change);
-      }
+    if (!current.hasExpired() || (current.addsSecondVoter() && changes.size() == 1)) {
       return false;
     }
     IllegalStateException refusal = current.refusal();
