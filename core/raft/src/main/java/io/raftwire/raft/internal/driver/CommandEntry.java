@@ -36,6 +36,9 @@ public final class CommandEntry {
   // No UTF-8 text starts with this byte.
   private static final byte VERSION = (byte) 0xc1;
 
+  // A larger command has its entry and its message to itself.
+  private static final int MAX_COPY_BYTES = 1 << 20;
+
   private CommandEntry() {}
 
   public static ByteString encode(Header header, List<ByteString> commands) {
@@ -70,7 +73,10 @@ public final class CommandEntry {
     for (int left = count(entry), at = HEADER_BYTES; left > 0; left--) {
       int start = at + BYTES_PER_COMMAND;
       at = start + in.getInt(at);
-      commands.add(ByteString.copyFrom(in.slice(start, at - start)));
+      commands.add(
+          at - start > MAX_COPY_BYTES
+              ? entry.getData().substring(start, at)
+              : ByteString.copyFrom(in.slice(start, at - start)));
     }
     return commands;
   }
