@@ -56,8 +56,6 @@ record MajorityCheck(
     }
     List<GroupStatus> running =
         Flux.fromIterable(replica.members().all().values())
-            // The force takes the directory's lock, which shows whether its own member runs.
-            .filter(member -> !composed || !member.id().equals(replica.member()))
             .flatMap(member -> status(member, replica.cluster(), lost.contains(member.id())))
             .filter(GroupStatus::running)
             .takeUntil(one -> one.leader().isPresent())

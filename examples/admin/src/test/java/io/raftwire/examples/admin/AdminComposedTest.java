@@ -248,6 +248,9 @@ class AdminComposedTest {
     Part original = new Part(3);
     original.add("x");
 
+    assertThat(
+            lab.fails(1, "force-new-cluster", backup, "--cluster", cluster, "--lost", "1,2", "-y"))
+        .contains("member 3 may be running");
     for (int joiner : List.of(4, 5)) {
       Path restored = copy(backup, "restored-" + joiner);
       assertThat(lab.ok("force-new-cluster", restored, "--cluster", cluster, "--copy", "-y"))

@@ -49,7 +49,9 @@ final class Membership {
 
   private Mono<ClusterMembers> addIfAbsent(ClusterMembers members, MemberId id, PeerUrls url) {
     Optional<PeerUrls> known = members.urls(id);
-    if (known.isEmpty()) {
+    if (known.isEmpty() && members.voters().contains(id)) {
+      return move(id, url); // A restored copy has no URL.
+    } else if (known.isEmpty()) {
       return change(ClusterChanges.addLearner(id, url), now -> now.urls(id).isPresent());
     }
     // A further addLearner would demote a voter.

@@ -23,7 +23,7 @@ final class MessageStage {
 
   // Whether no subscriber took the last message. A sole voter has no messages, and so needs none.
   private volatile boolean missed;
-  private boolean closed;
+  private volatile boolean closed;
 
   /**
    * Creates a stage without a subscriber.
@@ -39,6 +39,11 @@ final class MessageStage {
   }
 
   Flux<Message> flux() {
+    // A subscriber that repeats after the close spins on one thread, where it is logged.
+    return Flux.defer(() -> closed ? Flux.empty() : untilClosed());
+  }
+
+  private Flux<Message> untilClosed() {
     return sink.asFlux()
         .doOnRequest(count -> missed = false)
         .doFinally(

@@ -199,7 +199,9 @@ final class ProposalQueue {
       return false;
     }
     IllegalStateException refusal = current.refusal();
-    log.warn("{}: {}", MemberId.of(config.id()), refusal.getMessage());
+    String outcome =
+        proposal.isAwaited() ? "refuses a change" : "withdraws an accepted change for a later one";
+    log.warn("{}: {}: {}", MemberId.of(config.id()), outcome, refusal.getMessage());
     return refuse(proposal, refusal);
   }
 
