@@ -102,6 +102,8 @@ class ClusterTest {
     write(1, 1);
     assertHasAllWrites(2);
     assertThat(call(1, "POST", "/4", plain)).startsWith("400 peer URL").contains("https://");
+    until(() -> call(1, "POST", "/4", urls.get(3)).contains("would lose the quorum"));
+    startJava(3);
     until(() -> call(1, "POST", "/4", urls.get(3)).equals("204 "));
   }
 
