@@ -39,7 +39,15 @@
       <artifactId>raftwire-etcd</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- BoringSSL, as the TLS guide recommends. -->
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-metrics-node</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+    </dependency>
+    <!-- Only for the contenders that ask for it; the others use the JDK's TLS. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-tcnative-boringssl-static</artifactId>

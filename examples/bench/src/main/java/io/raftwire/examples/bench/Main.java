@@ -3,6 +3,7 @@
 package io.raftwire.examples.bench;
 
 import io.raftwire.PeerUrls;
+import io.raftwire.examples.bench.growth.GrowthCommand;
 import io.raftwire.examples.bench.node.ClientCommand;
 import io.raftwire.examples.bench.node.ColdCommand;
 import io.raftwire.examples.bench.node.GroupsCommand;
@@ -23,6 +24,7 @@ import picocli.CommandLine.TypeConversionException;
       ClientCommand.class,
       GroupsCommand.class,
       ColdCommand.class,
+      GrowthCommand.class,
       Replica.class,
       Simulate.class
     },

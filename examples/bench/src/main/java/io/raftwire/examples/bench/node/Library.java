@@ -118,6 +118,9 @@ enum Library {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("--enable-native-access=ALL-UNNAMED");
     command.add("-Draftwire.log=ERROR"); // a member dials before the others listen
+    if (isOurs()) {
+      command.add("-Dio.netty.handler.ssl.noOpenSsl=true"); // no library of ours brings BoringSSL
+    }
     if (this == SOFAJRAFT) {
       command.add("--add-opens=java.base/java.lang=ALL-UNNAMED"); // for Bolt's Hessian serializer
     }

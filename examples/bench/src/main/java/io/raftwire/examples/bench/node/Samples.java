@@ -8,15 +8,17 @@ import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 
 /** The values of one quantity, one per round or trial. */
-final class Samples {
+public final class Samples {
 
   private final double[] values;
 
-  Samples(DoubleStream values) {
+  /** Consumes the values, of which there must be at least one. */
+  public Samples(DoubleStream values) {
     this.values = values.toArray();
   }
 
-  double median() {
+  /** Returns the median. */
+  public double median() {
     double[] sorted = Arrays.stream(values).sorted().toArray();
     return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
   }

@@ -15,13 +15,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** A benchmark's temporary directory, ports and processes. Also cleans up after Ctrl-C. */
-final class Workspace implements AutoCloseable {
+public final class Workspace implements AutoCloseable {
 
   private final Path directory;
   private final List<Process> processes = new CopyOnWriteArrayList<>();
 
   /** Creates the directory in a parent, which should be on a disk: on tmpfs, fsync is free. */
-  Workspace(Path parent) throws IOException {
+  public Workspace(Path parent) throws IOException {
     if (!Files.isDirectory(parent)) {
       throw new IOException("--directory: " + parent + " (expected: an existing directory)");
     }
@@ -30,7 +30,7 @@ final class Workspace implements AutoCloseable {
   }
 
   /** Returns Maven's target directory, which contains this program. */
-  static Path target() {
+  public static Path target() {
     try {
       return Path.of(Workspace.class.getProtectionDomain().getCodeSource().getLocation().toURI())
           .resolveSibling("");
@@ -39,7 +39,8 @@ final class Workspace implements AutoCloseable {
     }
   }
 
-  Path directory() {
+  /** Returns the temporary directory. */
+  public Path directory() {
     return directory;
   }
 
@@ -51,12 +52,22 @@ final class Workspace implements AutoCloseable {
   /** Starts a process of a library; see {@link Library#command}. */
   Jvm start(Library library, List<String> options, String mainClass, List<?> arguments)
       throws IOException {
-    List<String> command = new ArrayList<>(library.command(options, mainClass));
+    return new Jvm(library, start(library.command(options, mainClass), arguments));
+  }
+
+  /** Starts a JVM with a main class of this program. */
+  public Process startJava(List<String> options, Class<?> mainClass, List<?> arguments)
+      throws IOException {
+    return start(Library.RAFTWIRE.command(options, mainClass.getName()), arguments);
+  }
+
+  private Process start(List<String> program, List<?> arguments) throws IOException {
+    List<String> command = new ArrayList<>(program);
     arguments.forEach(argument -> command.add(argument.toString()));
     Process process =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     processes.add(process);
-    return new Jvm(library, process);
+    return process;
   }
 
   /**

@@ -1,0 +1,13 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.bench.growth;
+
+import java.util.List;
+
+/** The operations of the transport. */
+final class TransportOperations {
+
+  static final List<Operation> ALL = List.of();
+
+  private TransportOperations() {}
+}
