@@ -21,6 +21,7 @@ import (
 
 	"go.uber.org/zap"
 
+	"go.etcd.io/etcd/client/pkg/v3/fileutil"
 	"go.etcd.io/etcd/client/pkg/v3/transport"
 	"go.etcd.io/etcd/client/pkg/v3/types"
 	"go.etcd.io/etcd/server/v3/etcdserver/api/rafthttp"
@@ -32,6 +33,8 @@ import (
 
 const (
 	maxBatch          = 64
+	chainLength       = 1000
+	logRecordBytes    = 128
 	responseTimeout   = 10 * time.Second
 	heartbeatInterval = 5 * time.Millisecond
 )
@@ -52,6 +55,7 @@ type endpoint struct {
 
 	// Sender state. A response carries the number of messages received so far.
 	responses   chan int
+	onResponse  atomic.Pointer[func(count int)]
 	snapshots   chan raft.SnapshotStatus
 	roundTrips  []time.Duration
 	sent, acked int
@@ -78,6 +82,11 @@ func main() {
 			defer e.recordRoundTrip(time.Now())
 			return e.sendMessages(entries, data, window)
 		}
+	} else if work == "callback" {
+		data := make([]byte, number(os.Args[5]))
+		send = func() int { return e.sendFromCallbacks(data) }
+	} else if work == "fsync" {
+		send = e.syncLogDuringSnapshot
 	} else if work == "heartbeat" {
 		send = e.sendHeartbeatsDuringSnapshot
 	}
@@ -144,7 +153,11 @@ func (e *endpoint) Process(_ context.Context, m *raftpb.Message) error {
 	case raftpb.MsgHeartbeat:
 		e.send(e.message(raftpb.MsgHeartbeatResp, e.received.Add(1)))
 	case raftpb.MsgAppResp, raftpb.MsgHeartbeatResp:
-		e.responses <- int(m.GetIndex())
+		if callback := e.onResponse.Load(); callback != nil {
+			(*callback)(int(m.GetIndex()))
+		} else {
+			e.responses <- int(m.GetIndex())
+		}
 	}
 	return nil
 }
@@ -194,21 +207,45 @@ func (e *endpoint) recordRoundTrip(start time.Time) {
 func (e *endpoint) sendMessages(entries int, data []byte, window int) int {
 	count := max(1, min(maxBatch, window/8))
 	for i := range count {
-		m := e.message(raftpb.MsgApp, e.index)
-		m.Entries = make([]*raftpb.Entry, entries)
-		for j := range m.Entries {
-			e.index++
-			index := e.index
-			m.Entries[j] = &raftpb.Entry{Term: &term, Index: &index, Data: data}
-		}
-		if i == count-1 {
-			m.Commit = m.Index // asks for a response
-		}
-		e.send(m)
+		e.sendAppend(entries, data, i == count-1)
 	}
 	e.sent += count
 	e.awaitAcks(e.sent + count - window)
 	return count
+}
+
+func (e *endpoint) sendAppend(entries int, data []byte, wantsResponse bool) {
+	m := e.message(raftpb.MsgApp, e.index)
+	m.Entries = make([]*raftpb.Entry, entries)
+	for j := range m.Entries {
+		e.index++
+		index := e.index
+		m.Entries[j] = &raftpb.Entry{Term: &term, Index: &index, Data: data}
+	}
+	if wantsResponse {
+		m.Commit = m.Index // asks for a response
+	}
+	e.send(m)
+}
+
+// sendFromCallbacks runs a chain of round trips, in which each response's callback sends the next message.
+func (e *endpoint) sendFromCallbacks(data []byte) int {
+	last := e.sent + chainLength
+	start := time.Now()
+	callback := func(count int) {
+		e.recordRoundTrip(start)
+		start = time.Now()
+		if count < last {
+			e.sendAppend(1, data, true)
+		} else {
+			e.responses <- count
+		}
+	}
+	e.onResponse.Store(&callback)
+	e.sendAppend(1, data, true)
+	e.sent = last
+	e.awaitAcks(last)
+	return chainLength
 }
 
 func (e *endpoint) awaitAcks(count int) {
@@ -239,6 +276,27 @@ func (e *endpoint) sendHeartbeatsDuringSnapshot() int {
 		e.recordRoundTrip(start)
 		time.Sleep(heartbeatInterval)
 	}
+	e.awaitSnapshot()
+	return mib
+}
+
+// syncLogDuringSnapshot records the slowest fsync of a log until a snapshot is saved on the same disk.
+func (e *endpoint) syncLogDuringSnapshot() int {
+	wal, err := os.OpenFile(filepath.Join(e.dir, "log"), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
+	check(err)
+	defer wal.Close()
+	check(wal.Sync()) // The deletion of the last snapshot is no part of this transfer.
+	mib := e.startSnapshot()
+	var slowest time.Duration
+	for len(e.snapshots) == 0 {
+		_, err = wal.Write(make([]byte, logRecordBytes))
+		check(err)
+		start := time.Now()
+		check(fileutil.Fdatasync(wal))
+		slowest = max(slowest, time.Since(start))
+		time.Sleep(time.Millisecond)
+	}
+	e.roundTrips = append(e.roundTrips, slowest)
 	e.awaitSnapshot()
 	return mib
 }

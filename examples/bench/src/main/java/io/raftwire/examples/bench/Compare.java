@@ -32,11 +32,16 @@ import picocli.CommandLine.Option;
       "  msgapp-64, -1k, -64k, -1m  MsgApp with one entry of that size",
       "  msgapp-64x128              MsgApp with 64 entries of 128 bytes",
       "  ping-64                    round trip of a MsgApp with 64 bytes, one at a time",
+      "  callback-64                such round trips, each sent from the last one's callback",
       "  pipeline-64                such round trips as two POSTs, without streams",
       "  snapshot-1g                snapshots of 1 GiB, from file to file",
+      "  fsync-1g                   the slowest fsync of a log during such a snapshot",
       "  heartbeat-1g               round trip of a heartbeat during such a snapshot",
       "  heartbeat-1g-limited       the same with snapshots limited to 100 MiB/s (Raftwire sends)",
-      "Append -tls to a row for mutual TLS, as in msgapp-1k-tls.",
+      "",
+      "Raftwire has a secret, the JDK's TLS and meters. A pair with Go has mutual TLS with a"
+          + " certificate. Append -tls to a row for that certificate in all pairs, or -plain for"
+          + " no TLS, as in msgapp-1k-plain.",
       ""
     },
     sortOptions = false,
@@ -47,15 +52,15 @@ final class Compare implements Callable<Integer> {
       names = "--rows",
       split = ",",
       paramLabel = "NAME",
-      description = "Rows to measure. Default: all without TLS")
+      description = "Rows to measure. Default: all")
   private List<Row> rows = Row.ALL;
 
   @Option(
       names = "--contenders",
       split = ",",
       paramLabel = "NAME",
-      description = "Sender-receiver pairs. Default: ${COMPLETION-CANDIDATES}")
-  private Set<Contender> contenders = EnumSet.allOf(Contender.class);
+      description = "Sender-receiver pairs: ${COMPLETION-CANDIDATES}. Default: all but baseline")
+  private Set<Contender> contenders = EnumSet.complementOf(EnumSet.of(Contender.BASELINE));
 
   @Option(
       names = "--runs",
@@ -84,9 +89,7 @@ final class Compare implements Callable<Integer> {
   @Option(
       names = "--jvm-option",
       paramLabel = "OPTION",
-      description =
-          "An option for Raftwire's JVMs. -Dio.netty.handler.ssl.noOpenSsl=true selects the JDK's"
-              + " TLS. Repeatable.")
+      description = "An option for Raftwire's JVMs. Repeatable.")
   private List<String> jvmOptions = new ArrayList<>();
 
   private int invalidRuns;

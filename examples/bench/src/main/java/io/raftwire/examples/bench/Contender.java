@@ -10,8 +10,14 @@ import picocli.CommandLine.TypeConversionException;
 enum Contender {
   GO_GO,
   RAFTWIRE_RAFTWIRE,
+
+  /** Raftwire at both ends, with BoringSSL in place of the JDK's TLS. */
+  BORINGSSL,
   RAFTWIRE_GO,
-  GO_RAFTWIRE;
+  GO_RAFTWIRE,
+
+  /** Another build at both ends, whose benchmark jar the system property {@code baseline} names. */
+  BASELINE;
 
   /** Returns the contender with the given name. */
   static Contender of(String name) {

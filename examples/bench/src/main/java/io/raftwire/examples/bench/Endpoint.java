@@ -2,14 +2,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.bench;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import com.google.protobuf.ByteString;
 import io.raftwire.ClusterId;
 import io.raftwire.DirectorySnapshotStore;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
+import io.raftwire.examples.bench.node.Deployment;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.tls.PeerTls;
+import io.raftwire.metrics.MicrometerRecorder;
 import io.raftwire.raftpb.ConfState;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Message;
@@ -19,6 +24,8 @@ import io.raftwire.raftpb.SnapshotMetadata;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +35,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import org.HdrHistogram.Histogram;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -40,8 +49,10 @@ import reactor.core.publisher.Sinks;
  * <pre>
  * receive WORKLOAD...           print READY, and respond when the sender asks for it
  * msgapp ENTRIES SIZE WINDOW    send MsgApps, with at most WINDOW of them unacknowledged
+ * callback SIZE                 send each MsgApp from the callback of the last one's response
  * pipeline ENTRIES SIZE WINDOW  the same without streams, so that each message is a POST
  * snapshot                      send the file "snapshot" repeatedly
+ * fsync                         the same, and time a log's slowest fsync during each transfer
  * heartbeat [LIMIT]             the same, at most LIMIT bytes per second, and time heartbeats
  * </pre>
  *
@@ -55,6 +66,8 @@ final class Endpoint {
   private static final long RECEIVER = 2;
   private static final long TERM = 1;
   private static final int MAX_BATCH = 64;
+  private static final int CHAIN_LENGTH = 1000;
+  private static final int LOG_RECORD_BYTES = 128;
   private static final int RESPONSE_TIMEOUT_SECONDS = 10;
   private static final int HEARTBEAT_INTERVAL_MILLIS = 5;
 
@@ -72,13 +85,15 @@ final class Endpoint {
   private final RaftHttpTransport transport;
 
   // Unbounded, because the sender's window already limits the messages in flight.
-  private final Sinks.Many<Message> outbound = Sinks.many().unicast().onBackpressureBuffer();
+  private final Sinks.Many<Message> outbound =
+      Sinks.unsafe().many().unicast().onBackpressureBuffer();
 
   // Receiver state.
   private long received;
 
   // Sender state. A response carries the number of messages received so far.
   private final BlockingQueue<Long> responses = new LinkedBlockingQueue<>();
+  private volatile LongConsumer onResponse = responses::add;
   private long sent;
   private long acknowledged;
   private long index = 1;
@@ -94,14 +109,15 @@ final class Endpoint {
             .listenUrls(PeerUrls.of(localUrl))
             // The rows without TLS also run between namespaces, and carry only generated data.
             .allowUnauthenticated(!localUrl.startsWith("https"))
+            .recorder(MicrometerRecorder.builder(Deployment.registry()).build())
             .snapshotStore(DirectorySnapshotStore.open(directory.resolve("received")));
     if (work.get(0).equals("heartbeat") && work.size() > 1) {
       config.snapshotBytesPerSecond(Long.parseLong(work.get(1)));
     }
     if (localUrl.startsWith("https")) {
       Path certificate = directory.resolve("cert.pem");
-      PeerTls tls =
-          PeerTls.fromPem(certificate, directory.resolve("key.pem")).trustedCa(certificate).build();
+      PeerTls.Builder files = PeerTls.fromPem(certificate, directory.resolve("key.pem"));
+      PeerTls tls = Deployment.peerTls().orElseGet(() -> files.trustedCa(certificate).build());
       config.tls(tls);
       System.err.printf("%s with %s, ", sends ? "sends" : "receives", tls.providerName());
     }
@@ -119,17 +135,9 @@ final class Endpoint {
   /** Runs one endpoint until its standard input is closed. */
   public static void main(String[] args) throws Exception {
     boolean sends = !args[3].equals("receive");
-    boolean heartbeats = args[3].equals("heartbeat");
-    Endpoint endpoint =
-        new Endpoint(Path.of(args[0]), args[1], args[2], List.of(args).subList(3, args.length));
-    Step work =
-        heartbeats ? endpoint::sendHeartbeatsDuringSnapshot : roundTrips -> endpoint.sendSnapshot();
-    if (args[3].equals("msgapp") || args[3].equals("pipeline")) {
-      int entries = Integer.parseInt(args[4]);
-      ByteString data = ByteString.copyFrom(new byte[Integer.parseInt(args[5])]);
-      int window = Integer.parseInt(args[6]);
-      work = timed(roundTrips -> endpoint.sendMessages(entries, data, window));
-    }
+    List<String> workload = List.of(args).subList(3, args.length);
+    Endpoint endpoint = new Endpoint(Path.of(args[0]), args[1], args[2], workload);
+    Step work = endpoint.step(workload);
     if (sends) {
       endpoint.connect();
     } else {
@@ -140,6 +148,24 @@ final class Endpoint {
     for (String line = input.readLine(); line != null; line = input.readLine()) {
       System.out.println(endpoint.measure(Integer.parseInt(line), work));
     }
+  }
+
+  private Step step(List<String> work) {
+    return switch (work.get(0)) {
+      case "msgapp", "pipeline" -> {
+        int entries = Integer.parseInt(work.get(1));
+        ByteString data = ByteString.copyFrom(new byte[Integer.parseInt(work.get(2))]);
+        int window = Integer.parseInt(work.get(3));
+        yield timed(roundTrips -> sendMessages(entries, data, window));
+      }
+      case "callback" -> {
+        ByteString data = ByteString.copyFrom(new byte[Integer.parseInt(work.get(1))]);
+        yield roundTrips -> sendFromCallbacks(data, roundTrips);
+      }
+      case "fsync" -> this::syncLogDuringSnapshot;
+      case "heartbeat" -> this::sendHeartbeatsDuringSnapshot;
+      default -> roundTrips -> sendSnapshot();
+    };
   }
 
   /** Handles an inbound message. Calls are serialized. */
@@ -153,7 +179,7 @@ final class Endpoint {
       send(message(MessageType.MsgHeartbeatResp, ++received).build());
     } else if (message.getType() == MessageType.MsgAppResp
         || message.getType() == MessageType.MsgHeartbeatResp) {
-      responses.add(message.getIndex());
+      onResponse.accept(message.getIndex());
     }
   }
 
@@ -197,17 +223,41 @@ final class Endpoint {
   private int sendMessages(int entries, ByteString data, int window) throws InterruptedException {
     int count = Math.max(1, Math.min(MAX_BATCH, window / 8));
     for (int i = 1; i <= count; i++) {
-      Message.Builder message = message(MessageType.MsgApp, index);
-      for (int j = 0; j < entries; j++) {
-        index++;
-        message.addEntries(Entry.newBuilder().setTerm(TERM).setIndex(index).setData(data));
-      }
-      // A commit index on the last message asks for a response.
-      send(message.setCommit(i == count ? index : 0).build());
+      sendAppend(entries, data, i == count);
     }
     sent += count;
     awaitAcknowledgements(sent + count - window);
     return count;
+  }
+
+  private void sendAppend(int entries, ByteString data, boolean wantsResponse) {
+    Message.Builder message = message(MessageType.MsgApp, index);
+    for (int j = 0; j < entries; j++) {
+      index++;
+      message.addEntries(Entry.newBuilder().setTerm(TERM).setIndex(index).setData(data));
+    }
+    // A commit index asks for a response.
+    send(message.setCommit(wantsResponse ? index : 0).build());
+  }
+
+  /** Runs a chain of round trips, in which each response's callback sends the next message. */
+  private int sendFromCallbacks(ByteString data, Histogram roundTrips) throws InterruptedException {
+    long last = sent + CHAIN_LENGTH;
+    AtomicLong start = new AtomicLong(System.nanoTime());
+    onResponse =
+        count -> {
+          long now = System.nanoTime();
+          roundTrips.recordValue(now - start.getAndSet(now));
+          if (count < last) {
+            sendAppend(1, data, true);
+          } else {
+            responses.add(count);
+          }
+        };
+    sendAppend(1, data, true);
+    sent = last;
+    awaitAcknowledgements(last);
+    return CHAIN_LENGTH;
   }
 
   private void awaitAcknowledgements(long count) throws InterruptedException {
@@ -239,6 +289,25 @@ final class Endpoint {
       Thread.sleep(HEARTBEAT_INTERVAL_MILLIS);
     }
     transfer.join();
+    return deleteReceivedSnapshot();
+  }
+
+  /** Records the slowest fsync of a log until a snapshot has been saved on the same disk. */
+  private int syncLogDuringSnapshot(Histogram slowest) throws IOException, InterruptedException {
+    long maxNanos = 0;
+    try (FileChannel log = FileChannel.open(directory.resolve("log"), CREATE, WRITE)) {
+      log.force(true); // The deletion of the last snapshot is no part of this transfer.
+      CompletableFuture<?> transfer = snapshotTransfer().toFuture();
+      while (!transfer.isDone()) {
+        log.write(ByteBuffer.allocate(LOG_RECORD_BYTES), log.size());
+        long start = System.nanoTime();
+        log.force(false);
+        maxNanos = Math.max(maxNanos, System.nanoTime() - start);
+        Thread.sleep(1);
+      }
+      transfer.join();
+    }
+    slowest.recordValue(maxNanos);
     return deleteReceivedSnapshot();
   }
 
@@ -275,7 +344,10 @@ final class Endpoint {
     if (posts) {
       transport.offer(message); // A remote has no sink. A dropped message causes a timeout.
     } else {
-      outbound.emitNext(message, Sinks.EmitFailureHandler.FAIL_FAST);
+      // A response's callback may run before the call that sent its request has returned.
+      synchronized (outbound) {
+        outbound.emitNext(message, Sinks.EmitFailureHandler.FAIL_FAST);
+      }
     }
   }
 }

@@ -14,10 +14,11 @@ import picocli.CommandLine.TypeConversionException;
  */
 record Row(String name, String format, List<String> work) {
 
-  private static final String TLS = "-tls";
+  private static final String CERTIFICATES = "-tls";
+  private static final String PLAIN = "-plain";
   private static final String LATENCY = "%,.0f µs, p99 %,.0f µs";
 
-  /** All rows; each also has a TLS variant. */
+  /** All rows, with a secret. Each also has a variant with certificates, and one without TLS. */
   static final List<Row> ALL =
       List.of(
           msgApp("msgapp-64", 1, 64, 4000), // rafthttp queues 4,096 messages
@@ -26,8 +27,10 @@ record Row(String name, String format, List<String> work) {
           msgApp("msgapp-64k", 1, 64 << 10, 512),
           msgApp("msgapp-1m", 1, 1 << 20, 32),
           new Row("ping-64", LATENCY, List.of("msgapp", "1", "64", "1")),
+          new Row("callback-64", LATENCY, List.of("callback", "64")),
           new Row("pipeline-64", "%,.0f round trips/s", List.of("pipeline", "1", "64", "1")),
           new Row("snapshot-1g", "%,.0f MiB/s", List.of("snapshot")),
+          new Row("fsync-1g", LATENCY, List.of("fsync")),
           new Row("heartbeat-1g", LATENCY, List.of("heartbeat")),
           new Row("heartbeat-1g-limited", LATENCY, List.of("heartbeat", "" + (100 << 20))));
 
@@ -39,26 +42,32 @@ record Row(String name, String format, List<String> work) {
   /** Returns the row with the given name. */
   static Row of(String name) {
     return ALL.stream()
-        .filter(row -> name.equals(row.name) || name.equals(row.name + TLS))
+        .filter(row -> List.of(row.name, row.name + CERTIFICATES, row.name + PLAIN).contains(name))
         .findFirst()
         .map(row -> new Row(name, row.format, row.work))
         .orElseThrow(
             () ->
                 new TypeConversionException(
-                    "\"" + name + "\" (expected: one of " + ALL + ", or one with " + TLS + ")"));
+                    "\"" + name + "\" (expected: one of " + ALL + ", or one with -tls or -plain)"));
   }
 
   boolean tls() {
-    return name.endsWith(TLS);
+    return !name.endsWith(PLAIN);
+  }
+
+  /** Returns whether TLS uses a certificate file instead of a secret, which rafthttp lacks. */
+  boolean needsCertificate(Contender contender) {
+    return tls() && (name.endsWith(CERTIFICATES) || contender.needsGo());
   }
 
   boolean snapshot() {
-    return name.startsWith("snapshot") || name.startsWith("heartbeat");
+    return name.contains("-1g");
   }
 
   /** Returns whether the contender can run this workload; rafthttp has no bandwidth limit. */
   boolean supports(Contender contender) {
-    return !(name.contains("-limited") && contender.sendsByGo());
+    return !(name.contains("-limited") && contender.sendsByGo())
+        && (tls() || contender != Contender.BORINGSSL);
   }
 
   /** Returns whether the result is a round-trip time. */

@@ -2,10 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.bench;
 
+import io.raftwire.examples.bench.node.Deployment;
+import io.raftwire.examples.bench.node.Workspace;
 import io.raftwire.examples.etcd.testing.Ports;
 import java.io.BufferedWriter;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -70,12 +71,15 @@ final class Testbed {
       List<String> jvmOptions)
       throws IOException, InterruptedException {
     Testbed testbed =
-        new Testbed(Files.createTempDirectory(target(), "compare"), separateNamespaces, jvmOptions);
+        new Testbed(
+            Files.createTempDirectory(Workspace.target(), "compare"),
+            separateNamespaces,
+            jvmOptions);
     Runtime.getRuntime().addShutdownHook(new Thread(testbed::clean));
     if (contenders.stream().anyMatch(Contender::needsGo)) {
       testbed.shell(GO, "build the Go program (expected: Go 1.26)");
     }
-    if (rows.stream().anyMatch(Row::tls)) {
+    if (rows.stream().anyMatch(row -> contenders.stream().anyMatch(row::needsCertificate))) {
       testbed.shell(CERTIFICATE, "create a certificate (expected: openssl)");
     }
     if (rows.stream().anyMatch(Row::snapshot)) {
@@ -85,16 +89,6 @@ final class Testbed {
       testbed.shell(NAMESPACES, "create network namespaces (expected: to run as root)");
     }
     return testbed;
-  }
-
-  /** Returns Maven's target directory, which contains this program. */
-  private static Path target() {
-    try {
-      return Path.of(Testbed.class.getProtectionDomain().getCodeSource().getLocation().toURI())
-          .resolveSibling("");
-    } catch (URISyntaxException e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   private void clean() {
@@ -136,10 +130,10 @@ final class Testbed {
   Result measure(Row row, Contender contender, int warmup, int seconds)
       throws IOException, InterruptedException {
     List<String> receive = Stream.concat(Stream.of("receive"), row.work().stream()).toList();
-    Process receiver = start(2, contender.receivesByGo(), row.tls(), receive);
+    Process receiver = start(2, row, contender, receive);
     try {
       readLine(receiver);
-      Process sender = start(1, contender.sendsByGo(), row.tls(), row.work());
+      Process sender = start(1, row, contender, row.work());
       try {
         send(sender, contender == Contender.GO_GO ? Math.min(warmup, MAX_GO_WARMUP) : warmup);
         Duration before = cpu(sender).plus(cpu(receiver));
@@ -159,25 +153,34 @@ final class Testbed {
     }
   }
 
-  /** Starts member 1 or 2. */
-  private Process start(int member, boolean go, boolean tls, List<String> work) throws IOException {
+  /** Starts member 1, which sends, or member 2. */
+  private Process start(int member, Row row, Contender contender, List<String> work)
+      throws IOException {
     List<String> command = new ArrayList<>();
     if (separateNamespaces) {
       Collections.addAll(command, "ip", "netns", "exec", "raftwire-" + member);
     }
-    if (go) {
+    if (member == 1 ? contender.sendsByGo() : contender.receivesByGo()) {
       command.add(directory.resolve("gopeer").toString());
     } else {
       command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+      if (contender != Contender.BORINGSSL) {
+        command.add(Deployment.JDK_TLS);
+      }
       command.addAll(jvmOptions);
       command.add("--enable-native-access=ALL-UNNAMED");
       command.add("-Draftwire.log=ERROR"); // the receiver dials before the sender listens
-      Collections.addAll(command, "-cp", System.getProperty("java.class.path"));
+      Collections.addAll(command, "-cp", Workspace.classPath(contender == Contender.BASELINE));
       command.add(Endpoint.class.getName());
     }
-    Collections.addAll(command, directory.toString(), url(member, tls), url(3 - member, tls));
+    Collections.addAll(
+        command, directory.toString(), url(member, row.tls()), url(3 - member, row.tls()));
     command.addAll(work);
-    return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    ProcessBuilder builder = new ProcessBuilder(command);
+    if (row.tls() && !row.needsCertificate(contender)) {
+      builder.environment().putAll(Deployment.SECRETS);
+    }
+    return builder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
   }
 
   private String url(int member, boolean tls) {

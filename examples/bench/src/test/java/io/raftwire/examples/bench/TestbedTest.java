@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TestbedTest {
 
   @ParameterizedTest
-  @ValueSource(strings = {"msgapp-64x128", "ping-64-tls", "pipeline-64"})
+  @ValueSource(strings = {"msgapp-64x128", "ping-64-tls", "callback-64", "pipeline-64-plain"})
   @Tag("long")
   @Tag("extended")
   void twoProcessesMeasureARow(String name) throws Exception {

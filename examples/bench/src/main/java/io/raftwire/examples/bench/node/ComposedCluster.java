@@ -5,12 +5,15 @@ package io.raftwire.examples.bench.node;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.metrics.MicrometerRecorder;
+import io.raftwire.metrics.driver.RaftDriverMetrics;
 import io.raftwire.raft.Checkpoint;
 import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.driver.Commands;
@@ -36,7 +39,7 @@ final class ComposedCluster implements Cluster {
   private ComposedCluster(Path directory, List<Integer> ports) {
     Map<MemberId, PeerUrls> founders = new HashMap<>();
     for (int port : ports) {
-      founders.put(MemberId.of(founders.size() + 1L), PeerUrls.of(RaftwireCluster.url(port)));
+      founders.put(MemberId.of(founders.size() + 1L), PeerUrls.of(Deployment.url(port)));
     }
     members =
         founders.keySet().stream()
@@ -80,14 +83,16 @@ final class ComposedCluster implements Cluster {
     Member(MemberId id, Map<MemberId, PeerUrls> founders, Path directory) {
       ClusterId cluster = ClusterId.of("bench", founders);
       storage = DiskStorage.create(directory, id, cluster);
+      MeterRegistry registry = Deployment.registry();
       transport =
           RaftHttpTransport.create(
-              RaftHttpConfig.builder(id, cluster)
+              Deployment.secure(RaftHttpConfig.builder(id, cluster))
+                  .recorder(MicrometerRecorder.builder(registry).build())
                   .listenUrls(requireNonNull(founders.get(id)))
                   .electionTimeout(Duration.ofSeconds(1))
                   .snapshotStore(storage.snapshotStore())
                   .build());
-      raft = RaftDriver.builder(id, storage).build();
+      raft = RaftDriver.builder(id, storage).recorder(new RaftDriverMetrics(registry)).build();
       commands = Commands.create(raft, bytes -> bytes);
     }
 

@@ -28,6 +28,10 @@ enum Library {
 
   /** Raftwire with the JVM options that its guide recommends for many groups. */
   RAFTWIRE_TUNED("Raftwire"),
+
+  /** Raftwire without TLS. */
+  RAFTWIRE_PLAIN("Raftwire"),
+
   /** Another build of Raftwire, whose benchmark jar the system property {@code baseline} names. */
   BASELINE("Raftwire");
 
@@ -48,7 +52,12 @@ enum Library {
   }
 
   boolean isOurs() {
-    return this == RAFTWIRE || this == COMPOSED || this == RAFTWIRE_TUNED || this == BASELINE;
+    return this != SOFAJRAFT && this != RATIS && this != DRAGONBOAT;
+  }
+
+  /** Returns whether it gets secrets. The other libraries keep their default, which is no TLS. */
+  boolean hasTls() {
+    return isOurs() && this != RAFTWIRE_PLAIN;
   }
 
   String mainClass() {
@@ -98,9 +107,13 @@ enum Library {
       return this + ": Go, without TLS";
     }
     List<String> all = jvmOptions(options);
-    return "%s: Java %s, without TLS, with %s"
+    return "%s: Java %s, %s%s, with %s"
         .formatted(
-            this, Runtime.version(), all.isEmpty() ? "default options" : String.join(" ", all));
+            this,
+            Runtime.version(),
+            hasTls() ? "with a secret" : "without TLS",
+            isOurs() ? ", with meters" : "",
+            all.isEmpty() ? "default options" : String.join(" ", all));
   }
 
   private List<String> jvmOptions(List<String> given) {
@@ -119,7 +132,7 @@ enum Library {
     command.add("--enable-native-access=ALL-UNNAMED");
     command.add("-Draftwire.log=ERROR"); // a member dials before the others listen
     if (isOurs()) {
-      command.add("-Dio.netty.handler.ssl.noOpenSsl=true"); // no library of ours brings BoringSSL
+      command.add(Deployment.JDK_TLS);
     }
     if (this == SOFAJRAFT) {
       command.add("--add-opens=java.base/java.lang=ALL-UNNAMED"); // for Bolt's Hessian serializer
@@ -135,16 +148,8 @@ enum Library {
 
   /** Returns the class path of its process. Those of the others contain none of our libraries. */
   private String classPath() throws IOException {
-    if (this == BASELINE) {
-      String jar = System.getProperty("baseline", "");
-      if (!Files.isRegularFile(Path.of(jar))) {
-        throw new IOException(
-            "-Dbaseline: \"" + jar + "\" (expected: the raftwire-bench.jar of another build)");
-      }
-      return Path.of(jar).toAbsolutePath().toString();
-    }
     if (isOurs()) {
-      return System.getProperty("java.class.path");
+      return Workspace.classPath(this == BASELINE);
     }
     Path built = target();
     Path dependencies = built.resolve("classpath");

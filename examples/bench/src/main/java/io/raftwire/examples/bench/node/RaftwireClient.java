@@ -9,6 +9,7 @@ import io.raftwire.group.GroupConnector;
 import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.http.client.RaftHttpConnector;
+import io.raftwire.metrics.MicrometerRecorder;
 import io.raftwire.raft.client.RaftClient;
 import io.raftwire.raft.client.RaftGroup;
 import java.io.IOException;
@@ -19,20 +20,22 @@ import java.util.function.Consumer;
 /** Raftwire's client with the default settings. It is given one URL, and finds the leader. */
 final class RaftwireClient implements Cluster {
 
-  private final GroupConnector connector = RaftHttpConnector.create();
+  private final GroupConnector connector;
   private final PeerUrl url;
   private final RaftGroup<ByteString, Long, Long, Long> group;
 
   private RaftwireClient(String url) {
     this.url = PeerUrl.parse(url);
+    RaftHttpConnector.Builder http = RaftHttpConnector.builder();
+    Deployment.clientTls().ifPresent(http::tls);
+    connector = http.recorder(MicrometerRecorder.builder(Deployment.registry()).build()).build();
     group =
         RaftClient.builder(RaftwireCluster.CODECS).urls(url).connector(connector).build().group(0);
   }
 
   /** Runs the client's process; see {@link Cluster#serve}. */
   public static void main(String[] args) {
-    Cluster.serve(
-        args, (directory, ports) -> new RaftwireClient(RaftwireCluster.url(ports.get(0))));
+    Cluster.serve(args, (directory, ports) -> new RaftwireClient(Deployment.url(ports.get(0))));
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.client.RaftHttpClientPort;
+import io.raftwire.metrics.node.RaftwireMetrics;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.node.Queryable;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import reactor.core.publisher.Flux;
 
 /** Raftwire's nodes over HTTP. */
@@ -33,6 +35,7 @@ final class RaftwireCluster implements Cluster, AutoCloseable {
       new Codecs<>(Codec.BYTES, Codec.LONG, Codec.LONG, Codec.LONG);
 
   private final Path directory;
+  private final Supplier<Counter> counters;
   private final Consumer<RaftNodeBuilder<?, ?, ?>> settings;
   private final Map<MemberId, PeerUrls> members = new HashMap<>();
   private final List<RaftNode<ByteString, Long, Counter>> nodes = new ArrayList<>();
@@ -40,10 +43,19 @@ final class RaftwireCluster implements Cluster, AutoCloseable {
   /** Starts one member per port, and founds their cluster unless it exists. */
   RaftwireCluster(
       Path directory, List<Integer> ports, Consumer<RaftNodeBuilder<?, ?, ?>> settings) {
+    this(directory, ports, Counter::new, settings);
+  }
+
+  RaftwireCluster(
+      Path directory,
+      List<Integer> ports,
+      Supplier<Counter> counters,
+      Consumer<RaftNodeBuilder<?, ?, ?>> settings) {
+    this.counters = counters;
     this.directory = directory;
     this.settings = settings;
     for (int port : ports) {
-      members.put(MemberId.of(members.size() + 1L), PeerUrls.of(url(port)));
+      members.put(MemberId.of(members.size() + 1L), PeerUrls.of(Deployment.url(port)));
     }
     members.keySet().forEach(id -> nodes.add(build(id)));
     Flux.fromIterable(nodes).flatMap(RaftNode::start).blockLast();
@@ -64,22 +76,25 @@ final class RaftwireCluster implements Cluster, AutoCloseable {
               ports.subList(0, 3),
               node -> {
                 if (clientPorts.hasNext()) {
-                  node.clientPort(RaftHttpClientPort.at(url(clientPorts.next())));
+                  node.clientPort(clientPort(clientPorts.next()));
                 }
               });
         });
   }
 
-  static String url(int port) {
-    return "http://127.0.0.1:" + port;
+  private static RaftHttpClientPort clientPort(int port) {
+    RaftHttpClientPort.Builder builder = RaftHttpClientPort.builder(Deployment.url(port));
+    Deployment.clientTls().ifPresent(builder::tls);
+    return builder.build();
   }
 
   private RaftNode<ByteString, Long, Counter> build(MemberId id) {
     RaftNodeBuilder<ByteString, Long, Counter> builder =
-        RaftNode.builder(id, new Counter(), CODECS)
+        RaftNode.builder(id, counters.get(), CODECS)
             .directory(directory.resolve("member-" + id))
             .initialMembers(members)
-            .transport(RaftHttpTransport.factory());
+            .transport(RaftHttpTransport.factory(Deployment::secure))
+            .recorder(RaftwireMetrics.of(Deployment.registry()));
     settings.accept(builder);
     return builder.build();
   }
@@ -129,7 +144,7 @@ final class RaftwireCluster implements Cluster, AutoCloseable {
   }
 
   /** Counts the commands. Every query returns the count. */
-  static final class Counter implements StateMachine<ByteString, Long>, Queryable<Long, Long> {
+  static class Counter implements StateMachine<ByteString, Long>, Queryable<Long, Long> {
 
     private long count;
 

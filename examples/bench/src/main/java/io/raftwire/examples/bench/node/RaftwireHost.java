@@ -3,16 +3,15 @@
 package io.raftwire.examples.bench.node;
 
 import com.google.protobuf.ByteString;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.examples.bench.node.RaftwireCluster.Counter;
 import io.raftwire.http.multiplex.HttpMultiplexTransport;
+import io.raftwire.metrics.node.RaftwireMetrics;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.host.RaftHost;
-import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftNode;
-import io.raftwire.raft.node.spi.HostRecorder;
-import io.raftwire.raft.node.spi.NodeRecorder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,19 +19,16 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import reactor.core.publisher.Flux;
 
 /** Raftwire's host over HTTP, with the default settings. */
 final class RaftwireHost extends GroupHost {
 
-  /** Two election timeouts, after which a leadership transfer has been abandoned. */
-  private static final long TRANSFER_NANOS = TimeUnit.SECONDS.toNanos(2);
-
   private final List<RaftNode<ByteString, Long, Counter>> nodes = new ArrayList<>();
-  private final LongAdder deposed = new LongAdder();
-  private final LongAdder transferred = new LongAdder();
+  private final MeterRegistry registry = Deployment.registry();
+  private final LongAdder lostLeaderships = new LongAdder();
+  private long earlierTransfers = -1; // until the counting begins
 
   private RaftwireHost(Path directory, int groups, int port, List<Integer> ports) {
     super(groups);
@@ -47,14 +43,8 @@ final class RaftwireHost extends GroupHost {
             .directory(directory)
             .urls(urls(port))
             .initialMembers(hosts)
-            .transport(HttpMultiplexTransport::create)
-            .recorder(
-                new HostRecorder() {
-                  @Override
-                  public NodeRecorder group(long group) {
-                    return new Leadership();
-                  }
-                })
+            .transport(HttpMultiplexTransport.factory(Deployment::secure))
+            .recorder(RaftwireMetrics.ofHost(registry))
             .build();
     host.start().block();
     if (port == ports.get(0) && host.catalog().storedGroups().isEmpty()) {
@@ -77,7 +67,7 @@ final class RaftwireHost extends GroupHost {
   }
 
   private static PeerUrls urls(int port) {
-    return PeerUrls.of("http://127.0.0.1:" + port);
+    return PeerUrls.of(Deployment.url(port));
   }
 
   @Override
@@ -103,31 +93,29 @@ final class RaftwireHost extends GroupHost {
                   .flatMap(node -> node.read(Counter::count).retry(10))
                   .count()
                   .block();
-      case "lost" -> deposed.sumThenReset() + " " + transferred.sumThenReset();
+      case "lost" -> lost();
       default -> super.respond(request);
     };
   }
 
-  /** Counts how one group's leaderships end. */
-  private final class Leadership implements NodeRecorder {
-
-    private long ledTerm;
-    private long transferStart = System.nanoTime() - TRANSFER_NANOS;
-
-    @Override
-    public void event(Event event) {
-      if (event == Event.LEADERSHIP_TRANSFER) {
-        transferStart = System.nanoTime();
-      }
+  private String lost() {
+    long transfers =
+        (long) registry.counter("raftwire.node.events", "event", "leadership_transfer").count();
+    if (earlierTransfers < 0) {
+      nodes.forEach(this::countLostLeaderships);
     }
+    long lost = lostLeaderships.sumThenReset();
+    long transferred = Math.min(lost, transfers - earlierTransfers);
+    earlierTransfers = transfers;
+    return (lost - transferred) + " " + transferred;
+  }
 
-    @Override
-    public void status(NodeStatus status) {
-      long term = status.isLeader() ? status.term() : 0;
-      if (ledTerm != 0 && term != ledTerm) {
-        (System.nanoTime() - transferStart < TRANSFER_NANOS ? transferred : deposed).increment();
-      }
-      ledTerm = term;
-    }
+  private void countLostLeaderships(RaftNode<?, ?, ?> node) {
+    node.statuses()
+        .map(status -> status.isLeader() ? status.term() : 0)
+        .distinctUntilChanged()
+        .buffer(2, 1)
+        .filter(ledTerms -> ledTerms.size() == 2 && ledTerms.get(0) != 0)
+        .subscribe(ledTerms -> lostLeaderships.increment());
   }
 }

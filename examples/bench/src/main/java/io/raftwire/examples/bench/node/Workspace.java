@@ -39,6 +39,21 @@ public final class Workspace implements AutoCloseable {
     }
   }
 
+  /**
+   * Returns this program's class path, or the jar that the system property {@code baseline} names.
+   */
+  public static String classPath(boolean baseline) throws IOException {
+    if (!baseline) {
+      return System.getProperty("java.class.path");
+    }
+    String jar = System.getProperty("baseline", "");
+    if (!Files.isRegularFile(Path.of(jar))) {
+      throw new IOException(
+          "-Dbaseline: \"" + jar + "\" (expected: the raftwire-bench.jar of another build)");
+    }
+    return Path.of(jar).toAbsolutePath().toString();
+  }
+
   /** Returns the temporary directory. */
   public Path directory() {
     return directory;
@@ -52,22 +67,21 @@ public final class Workspace implements AutoCloseable {
   /** Starts a process of a library; see {@link Library#command}. */
   Jvm start(Library library, List<String> options, String mainClass, List<?> arguments)
       throws IOException {
-    return new Jvm(library, start(library.command(options, mainClass), arguments));
+    List<String> command = new ArrayList<>(library.command(options, mainClass));
+    arguments.forEach(argument -> command.add(argument.toString()));
+    ProcessBuilder builder = new ProcessBuilder(command);
+    if (library.hasTls()) {
+      builder.environment().putAll(Deployment.SECRETS);
+    }
+    Process process = builder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    processes.add(process);
+    return new Jvm(library, process);
   }
 
-  /** Starts a JVM with a main class of this program. */
+  /** Starts a JVM with a main class of this program, and without secrets. */
   public Process startJava(List<String> options, Class<?> mainClass, List<?> arguments)
       throws IOException {
-    return start(Library.RAFTWIRE.command(options, mainClass.getName()), arguments);
-  }
-
-  private Process start(List<String> program, List<?> arguments) throws IOException {
-    List<String> command = new ArrayList<>(program);
-    arguments.forEach(argument -> command.add(argument.toString()));
-    Process process =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
-    processes.add(process);
-    return process;
+    return start(Library.RAFTWIRE_PLAIN, options, mainClass.getName(), arguments).process();
   }
 
   /**
