@@ -8,6 +8,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.internal.BodyWriter;
 import io.raftwire.internal.TransportThreads;
+import io.raftwire.internal.Writeback;
 import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.internal.file.FreeSpace;
 import io.raftwire.raftpb.Message;
@@ -139,7 +140,7 @@ public final class DirectorySnapshotStore implements SnapshotStore {
   public SnapshotMetadata create(SnapshotMetadata snapshot, Writer writer) throws IOException {
     Path temporary = newTemporary();
     try {
-      writer.write(temporary);
+      Writeback.during(temporary, () -> writer.write(temporary));
       try (FileChannel complete = FileChannel.open(temporary, WRITE)) {
         complete.force(true);
       }
@@ -212,6 +213,7 @@ public final class DirectorySnapshotStore implements SnapshotStore {
     private final SnapshotMetadata snapshot;
     private final CRC32C checksum = new CRC32C();
     private final FreeSpace space = new FreeSpace(directory);
+    private final Writeback writeback = new Writeback(directory);
 
     // Null again after the body is saved or discarded.
     private @Nullable FileChannel file;
@@ -234,7 +236,7 @@ public final class DirectorySnapshotStore implements SnapshotStore {
         checksum.update(part.duplicate());
       }
       while (file != null && part.hasRemaining()) {
-        file.write(part);
+        writeback.written(file, file.write(part));
       }
     }
 
@@ -244,7 +246,7 @@ public final class DirectorySnapshotStore implements SnapshotStore {
         throw new IOException("the sender's file is damaged, so it must take a new snapshot");
       }
       try (FileChannel complete = Objects.requireNonNull(file)) {
-        complete.force(true);
+        writeback.force(complete);
       }
       DurableFiles.rename(temporary, file(snapshot));
       file = null;

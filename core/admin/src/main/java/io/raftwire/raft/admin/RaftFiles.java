@@ -5,6 +5,7 @@ package io.raftwire.raft.admin;
 import com.google.protobuf.ByteString;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
+import io.raftwire.internal.Writeback;
 import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.internal.file.FreeSpace;
 import io.raftwire.raft.ConfChanges;
@@ -273,7 +274,7 @@ public final class RaftFiles {
     }
     try (FileChannel copy =
         DurableFiles.open(target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      Files.copy(backup, Channels.newOutputStream(copy));
+      Writeback.during(target, () -> Files.copy(backup, Channels.newOutputStream(copy)));
       copy.force(true);
     }
     BackupInfo.verify(target);

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.raftwire.internal.Writeback;
 import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.internal.file.FreeSpace;
 import io.raftwire.raft.storage.internal.file.CorruptedDataException;
@@ -52,8 +53,6 @@ public record BackupFile(
     Path path, long id, List<BackupFile.Section> sections, List<Long> omitted, List<Long> deleted) {
   private static final int SECTION_BYTES = 40;
   private static final int BUFFER_BYTES = 64 << 10;
-  // Bounds the dirty pages, whose fsync at the end would delay those of the log.
-  private static final int SYNC_BYTES = 8 << 20;
 
   /**
    * A group's snapshot, and the bytes of the file that hold its archive.
@@ -174,10 +173,10 @@ public record BackupFile(
     private final ByteBuffer table;
     private final FileChannel file;
     private final FreeSpace space;
+    private final Writeback writeback;
     private final CRC32C crc = new CRC32C();
     private long sectionStart;
     private long position;
-    private long synced;
 
     /** Creates the temporary file, beside the path, for an exact number of groups. */
     public Writer(Path path, long id, int groups) throws IOException {
@@ -188,6 +187,7 @@ public record BackupFile(
       position = sectionStart;
       // The volume may be that of a member's log.
       space = new FreeSpace(Objects.requireNonNull(temporary.toAbsolutePath().getParent()));
+      writeback = new Writeback(temporary);
       file = DurableFiles.open(temporary, CREATE_NEW, WRITE);
     }
 
@@ -198,17 +198,13 @@ public record BackupFile(
       crc.update(bytes.duplicate());
       DurableFiles.write(file, bytes, position);
       position += length;
-      if (position - synced >= SYNC_BYTES) {
-        file.force(false);
-        synced = position;
-      }
+      writeback.written(file, length);
     }
 
     /** Discards the current group's archive. */
     public synchronized void discardGroup() throws IOException {
       file.truncate(sectionStart);
       position = sectionStart;
-      synced = Math.min(synced, position);
       crc.reset();
     }
 
@@ -223,7 +219,7 @@ public record BackupFile(
     /** Makes the backup durable under its name, given whether to verify all its bytes before. */
     public synchronized void commit(boolean readBack) throws IOException {
       DurableFiles.write(file, Envelope.seal(table), 0);
-      file.force(true);
+      writeback.force(file);
       file.close();
       if (readBack) {
         BackupFile written = open(temporary);

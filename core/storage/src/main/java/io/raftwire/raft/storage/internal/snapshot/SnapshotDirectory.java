@@ -11,6 +11,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.SnapshotStore;
 import io.raftwire.internal.SerialTasks;
+import io.raftwire.internal.Writeback;
 import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.raft.storage.internal.file.CorruptedDataException;
 import io.raftwire.raft.storage.internal.file.Envelope;
@@ -178,7 +179,8 @@ public final class SnapshotDirectory {
           () ->
               DurableFiles.writeNew(
                   temporary.resolve(Manifest.HEADER), header.asReadOnlyByteBuffer()));
-      data.write(temporary.resolve(Manifest.DATA));
+      Path target = temporary.resolve(Manifest.DATA);
+      Writeback.during(target, () -> data.write(target));
       checkOpen();
       Manifest manifest = Manifest.seal(temporary, index);
       change(() -> manifest.write(temporary));

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static java.util.Objects.requireNonNull;
 
+import io.raftwire.internal.Writeback;
 import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.internal.file.FreeSpace;
 import io.raftwire.raft.storage.internal.file.CorruptedDataException;
@@ -25,9 +26,6 @@ import reactor.core.publisher.Operators;
 /** Turns the bytes of an untrusted body into durable files in a directory. Not thread-safe. */
 final class SnapshotExtractor implements Closeable {
 
-  // Bounds the dirty pages, whose fsync at the end would delay those of the log.
-  private static final int SYNC_BYTES = 8 << 20;
-
   // What a file or directory takes on the disk in addition to its content, at most.
   private static final int BLOCK_BYTES = 4096;
 
@@ -38,6 +36,7 @@ final class SnapshotExtractor implements Closeable {
 
   private final Path root;
   private final FreeSpace space;
+  private final Writeback writeback;
   private final long index;
   private final boolean raw;
   private final BooleanSupplier cancelled;
@@ -56,7 +55,6 @@ final class SnapshotExtractor implements Closeable {
   private Manifest.@Nullable Item item;
   private @Nullable FileChannel file;
   private long offset;
-  private long unsynced;
 
   SnapshotExtractor(
       Path root, long index, SnapshotDirectory.Encoding encoding, BooleanSupplier cancelled) {
@@ -75,6 +73,7 @@ final class SnapshotExtractor implements Closeable {
     this.cancelled = cancelled;
     this.root = root;
     this.space = new FreeSpace(root);
+    this.writeback = new Writeback(root);
     this.index = index;
     this.raw = encoding == SnapshotDirectory.Encoding.RAW;
     this.prefix = ByteBuffer.allocate(raw ? 0 : Envelope.PREFIX_BYTES);
@@ -108,11 +107,7 @@ final class SnapshotExtractor implements Closeable {
       crc.update(part.duplicate());
       DurableFiles.write(target, part, offset);
       offset += length;
-      unsynced += length;
-      if (unsynced >= SYNC_BYTES) {
-        target.force(false);
-        unsynced = 0;
-      }
+      writeback.written(target, length);
     }
     // A manifest is checked as soon as it is complete, without waiting for the next bytes.
     if (!raw && items == null) {
@@ -237,8 +232,7 @@ final class SnapshotExtractor implements Closeable {
         if ((raw || items != null) && inventory.omitted(done) == 0) {
           done.check(root, crc);
         }
-        written.force(true);
-        unsynced = 0;
+        writeback.force(written);
       }
     }
     if (raw) {

@@ -1,0 +1,36 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.internal;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class WritebackTest {
+
+  @TempDir Path directory;
+
+  @Test
+  void aFailedFsyncOnTheOtherThreadFailsTheWriterAlthoughLaterOnesSucceed() throws IOException {
+    Path path = directory.resolve("file");
+    FileChannel failing = FileChannel.open(path, CREATE, WRITE);
+    failing.close();
+    Writeback writeback = new Writeback(path);
+    writeback.written(failing, 1 << 30);
+
+    try (FileChannel healthy = FileChannel.open(path, WRITE)) {
+      assertThatThrownBy(() -> writeback.written(healthy, 1 << 30))
+          .hasCauseInstanceOf(ClosedChannelException.class);
+      assertThatThrownBy(() -> writeback.force(healthy))
+          .isInstanceOf(IOException.class)
+          .hasCauseInstanceOf(ClosedChannelException.class);
+    }
+  }
+}
