@@ -4,7 +4,9 @@ package io.raftwire.http.tls;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.raftwire.http.tls.internal.Pem;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
@@ -12,6 +14,7 @@ import java.security.KeyException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.KeyStore.PrivateKeyEntry;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SignatureException;
@@ -29,6 +32,7 @@ import java.util.List;
 import javax.crypto.KeyAgreement;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import javax.net.ssl.KeyManagerFactory;
 import javax.security.auth.x500.X500Principal;
 
 /**
@@ -41,7 +45,11 @@ import javax.security.auth.x500.X500Principal;
 final class SecretAuthority {
 
   /** A new key, and its certificate. */
-  record Issued(PrivateKey key, X509Certificate certificate) {}
+  record Issued(PrivateKey key, X509Certificate certificate) {
+    KeyManagerFactory keyManagers() throws GeneralSecurityException, IOException {
+      return Pem.keyManagers(new PrivateKeyEntry(key, new X509Certificate[] {certificate}));
+    }
+  }
 
   private static final ECGenParameterSpec P256 = new ECGenParameterSpec("secp256r1");
   private static final String HMAC = "HmacSHA256";

@@ -57,10 +57,8 @@ record Secrets(String source, String text) {
       Issued serving = hosts.isEmpty() ? dialing : all.get(0).issue(hosts);
       peers.warmUp(new X509Certificate[] {serving.certificate()});
       SslContextBuilder server =
-          SslContextBuilder.forServer(serving.key(), serving.certificate())
-              .clientAuth(ClientAuth.REQUIRE);
-      SslContextBuilder client =
-          SslContextBuilder.forClient().keyManager(dialing.key(), dialing.certificate());
+          SslContextBuilder.forServer(serving.keyManagers()).clientAuth(ClientAuth.REQUIRE);
+      SslContextBuilder client = SslContextBuilder.forClient().keyManager(dialing.keyManagers());
       return new Credentials(
           List.of(this),
           build(server, peers),
@@ -74,9 +72,8 @@ record Secrets(String source, String text) {
     }
   }
 
-  // As in PemFiles, PKCS12 would spend time on protecting a key that stays in memory.
   private static SslContext build(SslContextBuilder context, PeerTrust peers) throws IOException {
-    return context.keyStoreType("JKS").protocols("TLSv1.3").trustManager(peers).build();
+    return context.protocols("TLSv1.3").trustManager(peers).build();
   }
 
   /** Returns the authority of each secret, of which there is at least one. */
