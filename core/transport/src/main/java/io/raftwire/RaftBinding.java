@@ -5,6 +5,7 @@ package io.raftwire;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.Raft.SnapshotStatus;
 import io.raftwire.RaftTransport.Selection;
+import io.raftwire.internal.Completion;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
@@ -21,7 +22,6 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 
 /**
  * Connects a {@link Raft} engine to a transport: subscribes the engine to the inbound fluxes,
@@ -44,7 +44,7 @@ public final class RaftBinding implements Disposable {
   private final Raft raft;
   private final RaftTransport transport;
   private final Disposable.Composite subscriptions = Disposables.composite();
-  private final Sinks.Empty<Void> disposed = Sinks.empty();
+  private final Completion disposed = new Completion();
 
   private RaftBinding(Raft raft, RaftTransport transport) {
     this.raft = raft;
@@ -160,7 +160,7 @@ public final class RaftBinding implements Disposable {
   @Override
   public void dispose() {
     subscriptions.dispose();
-    disposed.tryEmitEmpty();
+    disposed.complete();
   }
 
   /**

@@ -33,6 +33,9 @@ public final class Turns {
   // The length of a turn without a clock.
   private static final int MAX_STEPS = 1 << 19;
 
+  // Each waiting sender resumes the next one, so thousands of them would overflow the stack.
+  private static final int MAX_RESUMED = 64;
+
   // Null outside of a turn, so that a thread does not keep this class's loader.
   private static final ThreadLocal<@Nullable Turn> CURRENT = new ThreadLocal<>();
 
@@ -132,15 +135,24 @@ public final class Turns {
    * lock, so only a deterministic transport does that on the calling thread.
    */
   public void resume(Runnable work) {
-    if (timed) {
+    Turn current = CURRENT.get();
+    if (timed || (current != null && current.resumed == MAX_RESUMED)) {
       runLater(work);
-    } else {
+    } else if (current == null) {
       run(work);
+    } else {
+      current.resumed++;
+      try {
+        run(work);
+      } finally {
+        current.resumed--;
+      }
     }
   }
 
   private final class Turn {
     private int steps;
+    private int resumed; // The calls of resume that are on the stack.
     private long startNanos;
     // Null until the turn is over. It opens when the thread has left the turn.
     private @Nullable CountDownLatch exit;

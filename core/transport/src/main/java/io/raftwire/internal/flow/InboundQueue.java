@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.internal.flow;
 
+import io.raftwire.internal.IsolatedSubscriber;
+import io.raftwire.internal.OwnContext;
 import io.raftwire.internal.Turns;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -217,26 +219,31 @@ public final class InboundQueue<M extends InboundQueue.Item> {
    * @param emitted runs after the subscriber has received an item's value
    */
   public <T> Flux<T> flux(Function<M, T> value, Consumer<M> emitted) {
-    return new Flux<>() {
-      @Override
-      public void subscribe(CoreSubscriber<? super T> subscriber) {
-        InboundSubscription<T> candidate = new InboundSubscription<>(subscriber, value, emitted);
-        if (!trySetSubscription(candidate)) {
-          String problem =
-              "there is a subscriber already (expected: one at a time for a transport's inbound"
-                  + " messages, and one for its proposals)";
-          // On the calling thread, a retry would spin for as long as the other subscriber stays.
-          turns.runLater(() -> Operators.error(subscriber, new IllegalStateException(problem)));
-          return;
-        }
-        onSubscriberChange.run();
-        subscriber.onSubscribe(candidate);
-        candidate.ready = true;
-        if (wip.getAndIncrement() == 0) {
-          subscribing.execute(drainLoop);
-        }
-      }
-    };
+    Flux<T> values =
+        new Flux<>() {
+          @Override
+          public void subscribe(CoreSubscriber<? super T> subscriber) {
+            InboundSubscription<T> candidate =
+                new InboundSubscription<>(subscriber, value, emitted);
+            if (!trySetSubscription(candidate)) {
+              String problem =
+                  "there is a subscriber already (expected: one at a time for a transport's inbound"
+                      + " messages, and one for its proposals)";
+              // On the calling thread, a retry would spin for as long as the other subscriber
+              // stays.
+              turns.runLater(() -> Operators.error(subscriber, new IllegalStateException(problem)));
+              return;
+            }
+            onSubscriberChange.run();
+            candidate.subscriber.onSubscribe(candidate);
+            candidate.ready = true;
+            if (wip.getAndIncrement() == 0) {
+              subscribing.execute(drainLoop);
+            }
+          }
+        };
+    // With automatic context propagation, this restores the subscriber's thread-local values.
+    return Flux.from(values);
   }
 
   private boolean trySetSubscription(InboundSubscription<?> candidate) {
@@ -307,7 +314,7 @@ public final class InboundQueue<M extends InboundQueue.Item> {
   /** The subscription of the single subscriber. */
   private final class InboundSubscription<T> implements Subscription {
 
-    private final CoreSubscriber<? super T> subscriber;
+    private final IsolatedSubscriber<T> subscriber;
     private final Function<M, T> value;
     private final Consumer<M> emitted;
 
@@ -318,7 +325,10 @@ public final class InboundQueue<M extends InboundQueue.Item> {
 
     InboundSubscription(
         CoreSubscriber<? super T> subscriber, Function<M, T> value, Consumer<M> emitted) {
-      this.subscriber = subscriber;
+      this.subscriber =
+          new IsolatedSubscriber<>(
+              subscriber,
+              e -> log.error("the subscriber of inbound messages threw and was cancelled", e));
       this.value = value;
       this.emitted = emitted;
     }
@@ -351,7 +361,7 @@ public final class InboundQueue<M extends InboundQueue.Item> {
         cancelled = true;
         setStall(Stall.NONE);
         for (M item = poll(); item != null; item = poll()) {
-          Operators.onDiscard(value.apply(item), subscriber.currentContext());
+          OwnContext.discard(value.apply(item), subscriber.currentContext());
         }
         subscriber.onComplete();
       }
@@ -362,19 +372,9 @@ public final class InboundQueue<M extends InboundQueue.Item> {
       if (requested.get() != Long.MAX_VALUE) {
         requested.decrementAndGet();
       }
-      try {
-        subscriber.onNext(value.apply(item));
+      subscriber.onNext(value.apply(item));
+      if (!subscriber.isDone()) {
         emitted.accept(item);
-      } catch (Throwable e) {
-        // A subscriber must not throw (Reactive Streams 2.13); one that does is cancelled.
-        log.error("the subscriber of inbound messages threw and was cancelled", e);
-        cancelled = true;
-        try {
-          // Without this error, an engine would go on without messages, and never learn why.
-          subscriber.onError(e);
-        } catch (Throwable again) {
-          log.debug("the subscriber of inbound messages threw again", again);
-        }
       }
     }
   }

@@ -6,6 +6,7 @@ import io.raftwire.Delivery;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.RaftTransport.Selection;
 import io.raftwire.RaftwireException;
+import io.raftwire.internal.Completion;
 import io.raftwire.internal.Turns;
 import io.raftwire.raftpb.Message;
 import java.util.Objects;
@@ -15,7 +16,6 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 
 /**
  * The inbound queue to Raft, and a second one to which proposals are diverted while it has a
@@ -31,7 +31,7 @@ public final class Inbox {
   private final InboundQueue<InboundMessage>.Backlog posts;
   // Diverted proposals never back-pressure their stream, so a full backlog rejects them.
   private final InboundQueue<InboundMessage>.Backlog diverted;
-  private final Sinks.Empty<Void> completed = Sinks.empty();
+  private final Completion completed = new Completion();
 
   // Guarded by this, which also orders proposals while they change queues.
   private boolean diverting;
@@ -72,7 +72,7 @@ public final class Inbox {
    */
   public int complete() {
     int waiting = messages.complete().size() + proposals.complete().size();
-    completed.tryEmitEmpty();
+    completed.complete();
     return waiting;
   }
 

@@ -10,15 +10,15 @@ import io.raftwire.PeerChannel;
 import io.raftwire.SendOutcome;
 import io.raftwire.TransportStoppedException;
 import io.raftwire.UnknownPeerException;
+import io.raftwire.internal.Completion;
+import io.raftwire.internal.IsolatedSubscriber;
+import io.raftwire.internal.OwnContext;
 import io.raftwire.internal.Turns;
 import io.raftwire.raftpb.MessageType;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -30,7 +30,6 @@ import reactor.core.Exceptions;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
 import reactor.core.publisher.Operators;
-import reactor.core.publisher.Sinks;
 import reactor.util.concurrent.Queues;
 import reactor.util.context.Context;
 
@@ -59,9 +58,8 @@ public final class PeerSink<T> {
   private final Turns turns;
   private final Function<T, MessageType> type;
   private final Set<Sender> senders = ConcurrentHashMap.newKeySet();
-  // In the order in which they began to wait.
-  private final List<Sender> waiting = new CopyOnWriteArrayList<>();
-  private final Sinks.Empty<Void> closing = Sinks.empty();
+  private final WaitingSenders waiting = new WaitingSenders();
+  private final Completion closing = new Completion();
   private volatile boolean closed;
   private volatile boolean removed;
 
@@ -82,23 +80,26 @@ public final class PeerSink<T> {
    *
    * @param enqueue tries to queue a message. Unless the outcome is the message's own fault, it is
    *     called again on a {@link #signal}.
-   * @param lane identifies the lane that currently carries a message
+   * @param lane identifies the lane that currently carries a message. Messages of one type that
+   *     share a lane change it together, and a {@link #signal} follows. It must take no lock.
    */
   public Mono<Void> send(
       Publisher<T> messages, Function<T, SendOutcome> enqueue, Function<T, Object> lane) {
     Objects.requireNonNull(messages, "messages");
     Executor subscribing = turns.subscriptions();
-    return Mono.create(
-        result -> {
-          Sender sender = new Sender(enqueue, lane, result);
-          senders.add(sender);
-          result.onCancel(sender::cancel);
-          if (closed) {
-            sender.drain(turns::runLater);
-          } else {
-            subscribing.execute(() -> sender.subscribeTo(messages));
-          }
-        });
+    Mono<Void> sent =
+        Mono.create(
+            result -> {
+              Sender sender = new Sender(enqueue, lane, result);
+              senders.add(sender);
+              result.onCancel(sender::cancel);
+              if (closed) {
+                sender.drain(turns::runLater);
+              } else {
+                subscribing.execute(() -> sender.subscribeTo(messages));
+              }
+            });
+    return IsolatedSubscriber.protect(sent, IsolatedSubscriber.LOG);
   }
 
   /** Returns a mono that mirrors a snapshot transfer, but fails when the sink is closed. */
@@ -116,17 +117,7 @@ public final class PeerSink<T> {
 
   /** Notes that a lane may have capacity, or that the peer's status has changed. */
   public void signal() {
-    if (waiting.isEmpty()) {
-      return;
-    }
-    // Only the first sender of each lane continues, or small messages would starve a large one.
-    Set<Object> lanes = new HashSet<>();
-    for (Sender sender : waiting) {
-      T next = sender.refused;
-      if (next != null && lanes.add(sender.lane.apply(next))) {
-        sender.drain(turns::resume);
-      }
-    }
+    waiting.resumeEachLane();
   }
 
   /** Notes that the coming {@link #close} is the peer's removal, and not the transport's stop. */
@@ -138,7 +129,7 @@ public final class PeerSink<T> {
   public void close() {
     closed = true;
     senders.forEach(sender -> sender.drain(turns::runLater));
-    closing.tryEmitEmpty();
+    closing.complete();
   }
 
   /** One subscription to a publisher. Its drain loop signals the result. */
@@ -155,10 +146,9 @@ public final class PeerSink<T> {
     private volatile boolean cancelled;
     private volatile boolean done;
     private @Nullable Throwable error; // Written before done.
-    // The first message of the queue, while this sender is waiting.
-    private volatile @Nullable T refused;
 
     // Only touched inside the drain loop.
+    private WaitingSenders.@Nullable Place place; // While the first message is refused.
     private boolean requested;
     private boolean terminated;
     private int pending; // The messages that were requested, and are not in a lane yet.
@@ -172,7 +162,7 @@ public final class PeerSink<T> {
     // Not inside the drain loop, or a publisher that emits at once would find no demand.
     void subscribeTo(Publisher<T> messages) {
       try {
-        messages.subscribe(this);
+        OwnContext.source(messages).subscribe(this);
       } catch (Throwable fatal) {
         fail(fatal);
       }
@@ -197,7 +187,7 @@ public final class PeerSink<T> {
     @Override
     public void onNext(T message) {
       if (!queue.offer(message)) {
-        Operators.onDiscard(message, currentContext());
+        OwnContext.discard(message, currentContext());
         fail(Exceptions.failWithOverflow(Exceptions.BACKPRESSURE_ERROR_QUEUE_FULL));
       }
       drain(Runnable::run);
@@ -251,7 +241,22 @@ public final class PeerSink<T> {
       } while (missed != 0);
     }
 
-    /** Returns false if the turn is over, and nothing else would continue this sender. */
+    /**
+     * Repeats the first step that applies, until one returns.
+     *
+     * <pre>
+     *   if                                       then
+     * 1 it is cancelled, or the sink is closed   terminate
+     * 2 the lane accepts the first message       continue with the next one
+     * 3 the publisher is done, and none is left  terminate with the publisher's result
+     * 4 the publisher cannot take more demand    return, until it or a lane signals
+     * 5 the publisher emits outside of a turn    request in bulk, or return if little is used
+     * 6 the turn is over                         return, to a worker unless demand is open
+     * 7 otherwise                                request one message
+     * </pre>
+     *
+     * @return false if the turn is over, and nothing else would continue this sender
+     */
     private boolean advance() {
       while (!terminated) {
         boolean last = done;
@@ -308,11 +313,11 @@ public final class PeerSink<T> {
         terminate(invalid);
         return true;
       }
-      if (refused != null) {
+      if (place != null) {
         return false;
       }
-      refused = message;
-      waiting.add(this);
+      place =
+          waiting.add(type.apply(message), () -> lane.apply(message), () -> drain(turns::resume));
       return enqueueNext(); // A signal may have come before this sender was in the list.
     }
 
@@ -328,10 +333,9 @@ public final class PeerSink<T> {
     }
 
     private void stopWaiting() {
-      if (refused != null) {
-        refused = null;
-        waiting.remove(this);
-        signal();
+      if (place != null) {
+        waiting.remove(place);
+        place = null;
       }
     }
 
@@ -352,7 +356,9 @@ public final class PeerSink<T> {
     // Runs again for a subscription or a message that arrives after the termination.
     private void discard() {
       cancelUpstream();
-      Operators.onDiscardQueueWithClear(queue, currentContext(), null);
+      for (T message = queue.poll(); message != null; message = queue.poll()) {
+        OwnContext.discard(message, currentContext());
+      }
     }
 
     private void cancelUpstream() {

@@ -6,6 +6,7 @@ import io.raftwire.TransportEvent;
 import io.raftwire.TransportEvent.MessagesDropped;
 import io.raftwire.TransportEvent.PeerActive;
 import io.raftwire.TransportEvent.PeerInactive;
+import io.raftwire.internal.IsolatedSubscriber;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.TransportThreads;
 import java.util.AbstractQueue;
@@ -68,10 +69,12 @@ public final class EventBus {
           Sinks.Many<TransportEvent> subscriber =
               Sinks.many().unicast().onBackpressureBuffer(new MergingQueue());
           add(subscriber);
-          return subscriber
-              .asFlux()
-              .publishOn(TransportThreads.WORKERS, 1)
-              .doFinally(signal -> subscribers.remove(subscriber));
+          Flux<TransportEvent> events =
+              subscriber
+                  .asFlux()
+                  .publishOn(TransportThreads.WORKERS, 1)
+                  .doFinally(signal -> subscribers.remove(subscriber));
+          return IsolatedSubscriber.protect(events, IsolatedSubscriber.LOG);
         });
   }
 
