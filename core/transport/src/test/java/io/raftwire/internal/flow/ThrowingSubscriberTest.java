@@ -27,7 +27,10 @@ class ThrowingSubscriberTest {
   @EnumSource(Selection.class)
   void theNextSubscriberGetsTheMessagesAfterAnErrorInOnSubscribe(Selection selection) {
     CompletableFuture<Throwable> first = new CompletableFuture<>();
-    inbox.deliveries(selection).doOnSubscribe(subscription -> fail()).subscribe(delivery -> {}, first::complete);
+    inbox
+        .deliveries(selection)
+        .doOnSubscribe(subscription -> fail())
+        .subscribe(delivery -> {}, first::complete);
     inbox.deliver(PROPOSAL).subscribe();
 
     assertThat(first).isCompletedWithValueMatching(NoClassDefFoundError.class::isInstance);

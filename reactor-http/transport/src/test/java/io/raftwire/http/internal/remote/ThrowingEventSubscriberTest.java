@@ -37,9 +37,7 @@ class ThrowingEventSubscriberTest {
 
     bus.publish(EVENT);
 
-    assertThat(first)
-        .succeedsWithin(WAIT)
-        .isInstanceOf(NoClassDefFoundError.class);
+    assertThat(first).succeedsWithin(WAIT).isInstanceOf(NoClassDefFoundError.class);
     assertThat(second).succeedsWithin(WAIT).isEqualTo(EVENT);
   }
 
