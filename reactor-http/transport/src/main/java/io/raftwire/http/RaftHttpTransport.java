@@ -118,7 +118,7 @@ public final class RaftHttpTransport implements RaftTransport {
     handlers.put(Endpoint.PIPELINE, new PipelineHandler(config, guard, members, inbox)::handle);
     handlers.put(Endpoint.SNAPSHOT, new SnapshotHandler(config, guard, members, inbox)::handle);
     handlers.put(Endpoint.STREAM, (request, response, body) -> stream.handle(request, response));
-    handlers.put(Endpoint.PROBE, (request, response, body) -> Prober.respond(response));
+    handlers.put(Endpoint.PROBE, Prober.handler(members::member, members::probedByEtcd));
     handlers.put(Endpoint.REPORT, (request, response, body) -> Prober.report(config, response));
     if (control != null) {
       if (config.clusterId().value() == 0) {

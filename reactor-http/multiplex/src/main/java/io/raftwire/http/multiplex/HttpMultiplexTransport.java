@@ -140,7 +140,7 @@ public final class HttpMultiplexTransport implements MultiplexTransport {
     HostEndpoints endpoints = new HostEndpoints(config, context, guard, hosts);
     Map<Endpoint, Endpoint.Handler> handlers =
         new HashMap<>(endpoints.handlers(request -> service.exchange(request)));
-    handlers.put(Endpoint.PROBE, (request, response, body) -> Prober.respond(response));
+    handlers.put(Endpoint.PROBE, Prober.handler(hosts::member, () -> {}));
     handlers.put(Endpoint.REPORT, (request, response, body) -> Prober.report(config, response));
     Function<ByteString, Flux<ByteString>> control = context.controlHandler();
     if (control != null) {

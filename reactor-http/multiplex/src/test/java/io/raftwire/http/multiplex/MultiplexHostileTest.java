@@ -85,7 +85,7 @@ class MultiplexHostileTest {
   }
 
   private void serve(RawHttp connection, RawHttp.Head head) throws InterruptedException {
-    connection.send(RawServer.accepted()).sendChunk(hex(LINK_HEARTBEAT));
+    connection.send(RawServer.accepted(TestHost.HOSTS)).sendChunk(hex(LINK_HEARTBEAT));
     (head.path().endsWith("control") ? control : data).complete(connection);
     finished.await();
   }

@@ -133,7 +133,7 @@ class SocketOwnershipTest {
   void closesPooledConnectionsToAPreviousUrl(Action action) throws Exception {
     RawServer.Script keepAlive =
         (connection, request) -> {
-          connection.timeout(0).send("HTTP/1.1 204 No Content\r\n\r\n");
+          connection.timeout(0).send("HTTP/1.1 204 No Content\r\nX-Etcd-Cluster-ID: 1\r\n\r\n");
           while (true) {
             connection.head(); // Throws when the client closes the connection.
           }

@@ -84,7 +84,7 @@ public final class RawServer implements Closeable {
           for (RawHttp.Head head = first; ; head = connection.head()) {
             Request request = read(connection, head);
             requests.add(request);
-            handler.handle(request, new Reply(connection));
+            handler.handle(request, new Reply(connection, request));
           }
         };
     return new RawServer(head -> script, requests);
@@ -120,8 +120,13 @@ public final class RawServer implements Closeable {
 
   /** Returns the response head of an accepted stream. */
   public static String accepted() {
+    return accepted(CLUSTER);
+  }
+
+  /** Returns the response head of a stream that a member of the given cluster has accepted. */
+  public static String accepted(ClusterId cluster) {
     return "HTTP/1.1 200 OK\r\nX-Server-Version: 3.7.1\r\nX-Etcd-Cluster-ID: "
-        + CLUSTER
+        + cluster
         + "\r\nTransfer-Encoding: chunked\r\n\r\n";
   }
 
@@ -222,21 +227,26 @@ public final class RawServer implements Closeable {
   public static final class Reply {
 
     private final RawHttp connection;
+    private final Request request;
 
-    private Reply(RawHttp connection) {
+    private Reply(RawHttp connection, Request request) {
+      this.request = request;
       this.connection = connection;
     }
 
     /**
-     * Sends a response.
+     * Sends a response. Like that of a member, a 204 names the cluster of the request.
      *
      * @param headers additional headers, each terminated by CR LF
      */
     public void send(int status, String headers, String body) {
       byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
-      String length = status == 204 ? "" : "Content-Length: " + bytes.length + "\r\n";
+      String field =
+          status == 204
+              ? "X-Etcd-Cluster-ID: " + request.headers().get("x-etcd-cluster-id")
+              : "Content-Length: " + bytes.length;
       connection
-          .send("HTTP/1.1 " + status + " Whatever\r\n" + length + headers + "\r\n")
+          .send("HTTP/1.1 " + status + " Whatever\r\n" + field + "\r\n" + headers + "\r\n")
           .send(bytes);
     }
 

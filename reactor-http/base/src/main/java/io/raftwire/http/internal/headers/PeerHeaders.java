@@ -128,6 +128,11 @@ public final class PeerHeaders {
     return truncate(headers.get(CLUSTER_ID, ""));
   }
 
+  /** Returns whether the sender names the local member's cluster. */
+  public static boolean isOfCluster(HttpHeaders headers, RaftHttpConfig config) {
+    return clusterId(headers).equals(config.clusterId().toString());
+  }
+
   /** Returns whether the sender's cluster name is the given one, or either of them is empty. */
   public static boolean matchesName(HttpHeaders headers, String clusterName) {
     String remote = headers.get(CLUSTER_NAME);

@@ -193,7 +193,7 @@ public final class RequestGuard {
   public void count(HttpServerRequest request, Endpoint endpoint) {
     HttpHeaders headers = request.requestHeaders();
     MemberId from = PeerHeaders.from(headers);
-    boolean inCluster = PeerHeaders.clusterId(headers).equals(config.clusterId().toString());
+    boolean inCluster = PeerHeaders.isOfCluster(headers, config);
     KnownCaller member = from != null && inCluster ? callers.member(from) : null;
     SocketMeter.assign(
         AcceptedConnection.channel(request),

@@ -255,6 +255,11 @@ public final class PeerRegistry implements Callers {
     return found == null ? null : found.member();
   }
 
+  /** Records a probe that does not name its sender, and so counts for every member. */
+  public void probedByEtcd() {
+    members.values().forEach(remote -> remote.member().probedByEtcd());
+  }
+
   @Override
   public PeerRecorder unknownPeers() {
     return unknownPeers;

@@ -4,6 +4,7 @@ package io.raftwire.http.internal.probe;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.raftwire.MemberId;
 import io.raftwire.PeerChannel;
 import io.raftwire.TransportEvent;
 import io.raftwire.TransportRecorder;
@@ -22,6 +23,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
@@ -34,14 +37,17 @@ import reactor.netty.http.server.HttpServerResponse;
 
 /**
  * Probes one peer periodically over its pipeline connections to measure the round-trip time and the
- * clock difference. A response also shows that the peer is alive. On request, it fetches the peer's
- * report for a dashboard.
+ * clock difference. A response also shows that the peer is alive, and whether it still reads its
+ * streams. On request, it fetches the peer's report for a dashboard.
  */
 public final class Prober {
 
   private static final Logger log = LoggerFactory.getLogger(Prober.class);
 
   private static final int MAX_RESPONSE_CHARS = 1024;
+
+  // The responder's id, if it has no open stream from the caller.
+  private static final String NO_STREAMS = "X-Raftwire-No-Streams";
 
   // The cluster id of a member that still waits for a cluster.
   private static final String NO_CLUSTER = "0";
@@ -59,6 +65,29 @@ public final class Prober {
   public Prober(RemoteMember member, HttpClients clients) {
     this.member = member;
     this.clients = clients;
+  }
+
+  /**
+   * Returns the handler of probes, which also reports to a member that it reads none of its
+   * streams.
+   *
+   * @param members returns the member with an id, or null if it is unknown
+   * @param onAnonymous called for a probe that does not name its sender, as those of etcd do not
+   */
+  public static Endpoint.Handler handler(
+      Function<MemberId, @Nullable RemoteMember> members, Runnable onAnonymous) {
+    return (request, response, body) -> {
+      MemberId from = PeerHeaders.from(request.requestHeaders());
+      RemoteMember caller = from == null ? null : members.apply(from);
+      if (from == null) {
+        onAnonymous.run();
+      } else if (caller != null
+          && caller.dialled().isEmpty()
+          && PeerHeaders.isOfCluster(request.requestHeaders(), caller.config())) {
+        response.header(NO_STREAMS, caller.local().toString());
+      }
+      return respond(response);
+    };
   }
 
   /** Responds to a probe from any client (Go's {@code probing.NewHandler}). */
@@ -138,11 +167,13 @@ public final class Prober {
   }
 
   private Mono<String> get(Endpoint endpoint, PeerChannel channel, int maxChars, Runnable onSent) {
+    long askedNanos = System.nanoTime();
     return Flux.defer(
             () ->
                 clients
                     .pooled(member.urls().pick(), channel)
                     .doOnRequest((request, connection) -> onSent.run())
+                    .doOnResponse((response, connection) -> checkStreams(response, askedNanos))
                     .get()
                     .uri(endpoint.path().pattern())
                     .response(
@@ -154,6 +185,12 @@ public final class Prober {
         .single()
         .timeout(member.config().linkTimeout(), TransportThreads.TIMER)
         .contextWrite(LateSignals.context());
+  }
+
+  private void checkStreams(HttpClientResponse response, long askedNanos) {
+    if (member.id().toString().equals(response.responseHeaders().get(NO_STREAMS))) {
+      member.reportedNoStreams(askedNanos);
+    }
   }
 
   // A member of another cluster that has taken over the URL would otherwise be shown as the peer.

@@ -19,13 +19,15 @@ import reactor.core.publisher.Mono;
 import reactor.netty.http.client.HttpClientResponse;
 
 /**
- * Interprets a peer's error responses. Streams and POSTs differ only in the status that means
- * "member removed" (rafthttp's {@code checkPostResponse} and {@code streamReader.dial}). Unlike
- * etcd, this class believes that status only if the response names the local member's cluster.
+ * Interprets a peer's responses. Streams and POSTs differ only in the statuses that mean "accepted"
+ * and "member removed" (rafthttp's {@code checkPostResponse} and {@code streamReader.dial}). Unlike
+ * etcd, this class believes those only if the response names the local member's cluster.
  */
 public final class PeerResponses {
 
   private static final int MAX_TEXT_BYTES = 256;
+  private static final String NO_MEMBER =
+      ": no member of this cluster responds at this URL (expected: its X-Etcd-Cluster-ID)";
 
   private PeerResponses() {}
 
@@ -35,10 +37,19 @@ public final class PeerResponses {
    */
   public static Mono<Void> checkPostResponse(
       RemoteMember member, PeerChannel channel, HttpClientResponse response, Flux<ByteBuf> body) {
-    HttpResponseStatus status = response.status();
-    return status.equals(HttpResponseStatus.NO_CONTENT) || status.equals(HttpResponseStatus.OK)
+    return isFromMember(member, response, HttpResponseStatus.NO_CONTENT)
         ? body.then()
         : refused(member, channel, response, HttpResponseStatus.FORBIDDEN, body);
+  }
+
+  /** Returns whether a response has the given status, and comes from a member of the cluster. */
+  public static boolean isFromMember(
+      RemoteMember member, HttpClientResponse response, HttpResponseStatus status) {
+    return response.status().equals(status) && namesCluster(member, response);
+  }
+
+  private static boolean namesCluster(RemoteMember member, HttpClientResponse response) {
+    return PeerHeaders.isOfCluster(response.responseHeaders(), member.config());
   }
 
   /**
@@ -53,6 +64,12 @@ public final class PeerResponses {
       HttpClientResponse response,
       HttpResponseStatus removed,
       Flux<ByteBuf> body) {
+    int code = response.status().code();
+    // The body of a web page explains nothing, and may never arrive.
+    if (code < HttpResponseStatus.BAD_REQUEST.code() && !namesCluster(member, response)) {
+      LinkFailure failure = failure(channel, Reason.PROTOCOL, "status " + code + NO_MEMBER);
+      return Mono.error(new LinkException(member.id(), failure));
+    }
     return text(body)
         .flatMap(
             text -> {
@@ -70,9 +87,7 @@ public final class PeerResponses {
     HttpResponseStatus status = response.status();
     HttpHeaders headers = response.responseHeaders();
     // A proxy or another service at a member's former address would otherwise stop all members.
-    boolean fromCluster =
-        PeerHeaders.clusterId(headers).equals(member.config().clusterId().toString());
-    if (status.equals(removed) && fromCluster) {
+    if (isFromMember(member, response, removed)) {
       LinkFailure failure =
           failure(
               channel,
@@ -106,6 +121,13 @@ public final class PeerResponses {
         && response.fullPath().startsWith(Extensions.PATH)) {
       return failure(
           channel, Reason.REFUSED, "status 404: only Raftwire accepts payloads and compression");
+    }
+    // A member names its cluster in these two, but not in an error that precedes its endpoints.
+    boolean noEndpoint =
+        status.equals(HttpResponseStatus.NOT_FOUND)
+            || status.equals(HttpResponseStatus.METHOD_NOT_ALLOWED);
+    if (noEndpoint && PeerHeaders.clusterId(headers).isEmpty()) {
+      return failure(channel, Reason.REFUSED, "status " + status.code() + NO_MEMBER);
     }
     return failure(
         channel,

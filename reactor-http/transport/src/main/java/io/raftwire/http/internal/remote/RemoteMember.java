@@ -29,6 +29,9 @@ public final class RemoteMember implements Callers.KnownCaller {
 
   private static final Logger log = LoggerFactory.getLogger(RemoteMember.class);
 
+  // etcd probes each peer every 4 s, whatever its settings.
+  private static final Duration ETCD_PROBE_TIMEOUT = Duration.ofSeconds(10);
+
   private final RaftHttpConfig config;
   private final MemberId id;
   private final UrlPicker urls;
@@ -47,6 +50,8 @@ public final class RemoteMember implements Callers.KnownCaller {
   private volatile StreamTerms terms;
   private volatile long receiveProgress;
   private volatile long lastSeenNanos = System.nanoTime();
+  private volatile long etcdProbeNanos = System.nanoTime();
+  private volatile long noStreamsNanos = System.nanoTime();
 
   /** Creates the state of a member, which counts as a caller until its recorder is notified. */
   public RemoteMember(RaftHttpConfig config, MemberId id, PeerUrls urls, EventBus events) {
@@ -152,6 +157,34 @@ public final class RemoteMember implements Callers.KnownCaller {
    */
   public boolean isSilentFor(Duration time) {
     return System.nanoTime() - lastSeenNanos > time.toNanos();
+  }
+
+  /** Records that the local port has received an anonymous probe, which may be this member's. */
+  public void probedByEtcd() {
+    etcdProbeNanos = System.nanoTime();
+  }
+
+  /** Records the peer's report that it has no stream, given the {@code nanoTime} of the request. */
+  public void reportedNoStreams(long askedNanos) {
+    noStreamsNanos = askedNanos;
+  }
+
+  /**
+   * Returns whether the peer is alive, but has given up a stream from the local member. If a
+   * firewall drops the packets to the local port, the stream's socket looks like that of a slow
+   * reader, and neither the peer's close nor its next request arrives. Raftwire reports that it has
+   * no stream in its response to a probe. etcd reports nothing, but its own probes stop arriving.
+   *
+   * @param openedNanos the {@code nanoTime} at which the stream was accepted
+   */
+  public boolean hasGivenUp(long openedNanos) {
+    if (terms.raftwire()) {
+      // A probe may overtake the response that opens the stream.
+      return noStreamsNanos - openedNanos > config.linkTimeout().toNanos();
+    }
+    long now = System.nanoTime();
+    return Math.min(now - openedNanos, now - etcdProbeNanos) > ETCD_PROBE_TIMEOUT.toNanos()
+        && !isSilentFor(config.linkTimeout());
   }
 
   /** Returns the bytes that the stream of appends has read, or 0 if it is between two frames. */

@@ -137,6 +137,11 @@ public final class OutgoingStream<T> extends ChannelInboundHandlerAdapter
     return Duration.ofNanos(System.nanoTime() - startNanos);
   }
 
+  /** Returns whether the peer no longer reads the stream, although its close has not arrived. */
+  boolean isGivenUp() {
+    return member.hasGivenUp(startNanos);
+  }
+
   /** Closes the stream. Called by any thread. */
   public void terminate(Reason reason, String detail) {
     try {
@@ -300,10 +305,14 @@ public final class OutgoingStream<T> extends ChannelInboundHandlerAdapter
             member.dropped(kind, type, DropReason.STREAM_LOST, messages, bytes));
   }
 
-  /** Writes a link heartbeat if the stream is idle, and otherwise checks for a stalled write. */
+  /** Closes a stream that is given up or stalled, and writes a link heartbeat to an idle one. */
   public void tick() {
     ChannelHandlerContext ctx = context;
     if (terminated || ctx == null) {
+      return;
+    }
+    if (isGivenUp()) {
+      terminate(LinkFailure.of(kind, "write", Reason.BROKEN, "the peer has given the stream up"));
       return;
     }
     if (unwritten == 0 && pieces.isEmpty()) {

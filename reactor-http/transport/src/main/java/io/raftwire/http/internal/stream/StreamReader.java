@@ -136,7 +136,7 @@ public final class StreamReader {
    */
   private Flux<Boolean> onResponse(HttpClientResponse response, Connection connection) {
     Flux<Boolean> stream;
-    if (!response.status().equals(HttpResponseStatus.OK)) {
+    if (!PeerResponses.isFromMember(member, response, HttpResponseStatus.OK)) {
       stream =
           PeerResponses.<Boolean>refused(
                   member, kind, response, HttpResponseStatus.GONE, connection.inbound().receive())

@@ -166,6 +166,13 @@ public final class StreamWriter {
     member
         .logLimiter()
         .info(log, "{}: stream to peer {} closed ({})", member.local(), member.id(), cause);
+    // Both streams are given up together, and one warning is enough.
+    if (type == StreamType.MESSAGE && cause.reason() == Reason.BROKEN && stream.isGivenUp()) {
+      String line =
+          "{}: peer {} does not read its streams, so messages go over the pipeline (expected: that"
+              + " it can reach this member's port)";
+      member.logLimiter().warn(log, line, member.local(), member.id());
+    }
     boolean last;
     synchronized (this) {
       last = current == stream;

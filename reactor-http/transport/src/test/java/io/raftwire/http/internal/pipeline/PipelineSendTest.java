@@ -425,7 +425,10 @@ class PipelineSendTest {
                             reply.raw("1000\r\n" + "x".repeat(0x1000) + "\r\n");
                           }
                         }
-                        case 3 -> reply.raw("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 204 No\r\n\r\n");
+                        case 3 -> {
+                          reply.raw("HTTP/1.1 100 Continue\r\n\r\n");
+                          reply.send(204, "", "");
+                        }
                         default -> reply.send(204, "", "");
                       }
                     }));

@@ -299,7 +299,9 @@ class SnapshotInMessageTest {
           Thread.sleep(50);
         }
         assertThat(transfer).isNotDone();
-        link.write(ByteBuffer.wrap("HTTP/1.1 204 No Content\r\n\r\n".getBytes(US_ASCII)));
+        String accepted =
+            "HTTP/1.1 204 No Content\r\nX-Etcd-Cluster-ID: " + Member.CLUSTER + "\r\n\r\n";
+        link.write(ByteBuffer.wrap(accepted.getBytes(US_ASCII)));
         assertThat(transfer).succeedsWithin(Member.WAIT);
       }
     }
