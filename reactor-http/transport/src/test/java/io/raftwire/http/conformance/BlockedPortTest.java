@@ -105,7 +105,7 @@ class BlockedPortTest {
     RaftwirePeer member = start(new RaftwirePeer(1, RaftwirePeer::besideEtcd));
     joinThroughFirewall(member, go);
 
-    firewall.swallowAll();
+    firewall.stall();
     awaitPost(member, go);
     assertThat(open.records(go.id()).closedFor(PeerChannel.MESSAGE, Direction.SEND))
         .doesNotContain(Reason.BROKEN);
