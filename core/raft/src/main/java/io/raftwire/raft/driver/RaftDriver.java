@@ -140,7 +140,7 @@ public final class RaftDriver implements Raft {
    */
   @CheckReturnValue
   public Mono<Void> run(RaftTransport transport, Mono<Void> stages) {
-    return lifecycle.run(transport, stages);
+    return afterOnSubscribe(lifecycle.run(transport, stages));
   }
 
   // ---- the stages -------------------------------------------------------------------------------
@@ -211,9 +211,16 @@ public final class RaftDriver implements Raft {
    */
   @CheckReturnValue
   public Mono<Void> snapshotWith(LongPredicate isDue, Function<Checkpoint, Mono<Void>> take) {
-    return lifecycle
-        .stages()
-        .snapshotWith(requireNonNull(isDue, "isDue"), requireNonNull(take, "take"));
+    return afterOnSubscribe(
+        lifecycle
+            .stages()
+            .snapshotWith(requireNonNull(isDue, "isDue"), requireNonNull(take, "take")));
+  }
+
+  // A subscriber that throws from onSubscribe would otherwise keep the place of the only one.
+  // Unlike then, this operator passes on a cancellation that precedes the subscription.
+  private static Mono<Void> afterOnSubscribe(Mono<Void> exclusive) {
+    return Mono.<Void>empty().switchIfEmpty(exclusive);
   }
 
   // ---- requests ---------------------------------------------------------------------------------

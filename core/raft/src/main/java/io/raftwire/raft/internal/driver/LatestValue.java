@@ -4,19 +4,19 @@ package io.raftwire.raft.internal.driver;
 
 import static java.util.Objects.requireNonNull;
 
+import io.raftwire.raft.internal.concurrent.Broadcast;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /** A value that subscribers follow, each at its own pace. Thread-safe. */
 final class LatestValue<T> {
 
-  private final Sinks.Many<T> changes = Sinks.many().replay().latest();
+  private final Broadcast<T> changes = new Broadcast<>();
   private final Scheduler results;
   private final Function<T, ?> key;
   private volatile @Nullable T latest;
@@ -38,7 +38,7 @@ final class LatestValue<T> {
 
   synchronized void set(T value) {
     latest = value;
-    changes.tryEmitNext(value);
+    changes.emit(value);
   }
 
   /** Sets a value, unless another one has followed the expected one. */
@@ -51,7 +51,7 @@ final class LatestValue<T> {
   /** Terminates the subscribers as the {@code Mono} does, after the latest value. */
   synchronized void close(Mono<T> last) {
     ending = last;
-    changes.tryEmitComplete();
+    changes.close(Mono.empty());
   }
 
   /** Emits the present value on the subscriber's thread, and then the changes as results. */
@@ -65,10 +65,10 @@ final class LatestValue<T> {
   // Without the lock, the sink might still replay a value that precedes the latest one.
   private synchronized Flux<T> fromNow() {
     // A subscriber that retries after the end spins on one thread, where it is logged.
-    return ending != null ? changes.asFlux() : later().startWith(Mono.justOrEmpty(latest));
+    return ending != null ? changes.flux() : later().startWith(Mono.justOrEmpty(latest));
   }
 
   private Flux<T> later() {
-    return changes.asFlux().distinctUntilChanged(key).onBackpressureLatest().publishOn(results, 1);
+    return changes.flux().distinctUntilChanged(key).onBackpressureLatest().publishOn(results, 1);
   }
 }

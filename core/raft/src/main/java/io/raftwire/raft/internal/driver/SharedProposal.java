@@ -2,8 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.internal.driver;
 
+import io.raftwire.raft.internal.concurrent.Subscribers;
 import java.util.ArrayList;
-import java.util.List;
+import java.util.Collection;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -18,7 +19,7 @@ import reactor.core.publisher.MonoSink;
 class SharedProposal<R> {
 
   private final Executor signals;
-  private final List<MonoSink<R>> subscribers = new ArrayList<>(1);
+  private Collection<MonoSink<R>> subscribers = new ArrayList<>(1);
   private boolean pending;
   private @Nullable Consumer<MonoSink<R>> outcome;
 
@@ -29,7 +30,7 @@ class SharedProposal<R> {
 
   /** Adds a subscriber, and returns whether the caller has to queue this proposal. */
   final boolean join(MonoSink<R> subscriber) {
-    subscribers.add(subscriber);
+    subscribers = Subscribers.add(subscribers, subscriber);
     if (outcome != null) {
       signal(outcome);
       return false;

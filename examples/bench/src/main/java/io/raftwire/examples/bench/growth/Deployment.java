@@ -8,6 +8,7 @@ import io.raftwire.examples.bench.growth.CountingState.Padding;
 import io.raftwire.examples.bench.growth.Service.Settings;
 import io.raftwire.examples.etcd.testing.Ports;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ final class Deployment<S extends Service> implements AutoCloseable {
   private final Padding padding;
   private final Map<MemberId, PeerUrls> founders = new TreeMap<>();
   private final List<S> members = new ArrayList<>();
+  private final List<WeakReference<?>> states = new ArrayList<>();
   private final List<Socket> reservedPorts = new ArrayList<>();
 
   /** Starts the founders, and founds their cluster. */
@@ -51,7 +53,13 @@ final class Deployment<S extends Service> implements AutoCloseable {
     Path own = directory.resolve("member-" + id);
     S member = factory.apply(new Settings(id, urls, founders, own, new CountingState(padding)));
     members.add(member);
+    states.add(new WeakReference<>(member.settings().state()));
     return member;
+  }
+
+  /** Returns the states of all members so far, without retaining them. */
+  List<WeakReference<?>> states() {
+    return states;
   }
 
   /** Returns a further member, which is neither added nor started. */

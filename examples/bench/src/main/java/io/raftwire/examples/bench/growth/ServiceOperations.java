@@ -6,6 +6,7 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.examples.bench.growth.CountingState.Padding;
 import io.raftwire.examples.bench.growth.Service.Settings;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -77,11 +78,24 @@ final class ServiceOperations<S extends Service> {
         unit,
         usualSize,
         (size, trial) -> {
-          try (var cluster = new Deployment<>(factory, voters, padding.apply(size), trial)) {
-            scenario.run(cluster, size, trial);
-            trial.measureHeap();
-          }
+          List<WeakReference<?>> stopped = run(scenario, voters, padding.apply(size), size, trial);
+          // Timers refer to a stopped member for a moment, which would raise the next baseline.
+          Deployment.await("that the stopped members are collected", () -> areCollected(stopped));
         });
+  }
+
+  private List<WeakReference<?>> run(
+      Scenario<S> scenario, int voters, Padding padding, int size, Trial trial) throws Exception {
+    try (var cluster = new Deployment<>(factory, voters, padding, trial)) {
+      scenario.run(cluster, size, trial);
+      trial.measureHeap();
+      return cluster.states();
+    }
+  }
+
+  private static boolean areCollected(List<WeakReference<?>> references) {
+    System.gc();
+    return references.stream().allMatch(reference -> reference.refersTo(null));
   }
 
   private void commands(Deployment<S> cluster, int size, Trial trial) throws Exception {

@@ -12,10 +12,13 @@ import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.session.SessionCommand;
 import io.raftwire.raftpb.Entry;
 import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -45,9 +48,11 @@ public final class AppliedFeed<C, R extends @Nullable Object> {
   private final long maxLagBytes;
   private final Executor results;
   private final Mono<Void> terminated;
-  private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
+  // A subscription removes itself under its own lock, so it is not called under that of this set.
+  private final Set<Subscription> subscriptions =
+      Collections.synchronizedSet(new LinkedHashSet<>());
   // The next index of each subscriber that reads the log.
-  private final List<AtomicLong> cursors = new CopyOnWriteArrayList<>();
+  private final Set<AtomicLong> cursors = ConcurrentHashMap.newKeySet();
 
   private final Effects effects;
 
@@ -121,7 +126,7 @@ public final class AppliedFeed<C, R extends @Nullable Object> {
    */
   public long firstNeededEntry(long snapshotIndex) {
     return LongStream.concat(
-            subscriptions.stream().mapToLong(Subscription::firstQueuedIndex),
+            List.copyOf(subscriptions).stream().mapToLong(Subscription::firstQueuedIndex),
             cursors.stream().mapToLong(AtomicLong::get))
         .filter(index -> effects.distance(index, snapshotIndex) <= 2 * maxLagBytes / OVERHEAD_BYTES)
         .map(effects::anchorOf)
@@ -146,16 +151,15 @@ public final class AppliedFeed<C, R extends @Nullable Object> {
               new Applied<C, R>(
                   call.position(), call.term(), call.time(), Optional.ofNullable(command), result),
               OVERHEAD_BYTES + bytes);
-      for (Subscription subscription : subscriptions) {
-        actions.add(() -> subscription.add(item));
-      }
+      subscriptions.forEach(subscription -> actions.add(() -> subscription.add(item)));
     }
   }
 
   /** Fails the subscribers, since a snapshot replaces the commands in a range of indexes. */
   void skip(long first, long last) {
     forgetBefore(last + 1);
-    subscriptions.forEach(subscription -> subscription.finish(new CompactedException(first)));
+    List.copyOf(subscriptions)
+        .forEach(subscription -> subscription.finish(new CompactedException(first)));
   }
 
   /** A queue and the task that empties it. At most one task exists, so the signals are serial. */

@@ -6,6 +6,7 @@ import io.raftwire.MemberRemovedException;
 import io.raftwire.RaftwireException;
 import io.raftwire.SnapshotStore;
 import io.raftwire.TransportRecorder;
+import io.raftwire.raft.internal.concurrent.Broadcast;
 import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.RaftNode;
@@ -80,10 +81,10 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
   private final AtomicReference<@Nullable Termination> termination = new AtomicReference<>();
   // The first fatal error during a clean shutdown.
   private final AtomicReference<@Nullable Throwable> lateFailure = new AtomicReference<>();
-  private final Sinks.One<Termination> terminating = Sinks.one();
+  private final Broadcast<Termination> terminating = new Broadcast<>();
   private final Sinks.Empty<Void> opened = Sinks.empty();
   private final Sinks.Empty<Void> started = Sinks.empty();
-  private final Sinks.Empty<Void> terminated = Sinks.empty();
+  private final Broadcast<Void> terminated = new Broadcast<>();
 
   private volatile @Nullable SnapshotDirectory snapshots;
 
@@ -133,7 +134,7 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
             results,
             applier::appliedPosition,
             this::fail);
-    control = new MembershipService(node, raft, transport, terminating.asMono());
+    control = new MembershipService(node, raft, transport, terminating.mono());
   }
 
   // ---- starting
@@ -182,7 +183,7 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
               ? Mono.empty()
               : Mono.firstWithSignal(
                   founder.found(),
-                  terminating.asMono().flatMap(why -> Mono.<Void>error(why.toException(true))));
+                  terminating.mono().flatMap(why -> Mono.<Void>error(why.toException(true))));
         });
   }
 
@@ -278,7 +279,7 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
     // closes.
     private <T> Mono<T> untilTerminating(Mono<T> step) {
       return step.takeUntilOther(
-          terminating.asMono().publishOn(node.scheduler(Environment.Pool.RAFT)));
+          terminating.mono().publishOn(node.scheduler(Environment.Pool.RAFT)));
     }
 
     private <T> Mono<T> unlessTerminating(Supplier<Mono<T>> step) {
@@ -430,7 +431,7 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
                 sink.success();
               }
             })
-        .takeUntilOther(terminating.asMono())
+        .takeUntilOther(terminating.mono())
         .timeout(timeout, Mono.empty(), node.scheduler(Environment.Pool.RAFT));
   }
 
@@ -442,14 +443,14 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
   private Mono<Void> awaitTermination() {
     return toStopper(
         Termination.await(
-            terminated.asMono(),
+            terminated.mono(),
             node.settings().requestTimeout(),
             environment.scheduler(Environment.Pool.TIMER)));
   }
 
   /** Like {@link #onTermination}, for the steps of a host's shutdown, which no subscriber stops. */
   public Mono<Void> released() {
-    return toStopper(terminated.asMono());
+    return toStopper(terminated.mono());
   }
 
   /** Fails a request for which a host's shutdown waits, if subscribers hold up its own failure. */
@@ -460,7 +461,7 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
 
   @Override
   public Mono<Void> onTermination() {
-    return toCaller(terminated.asMono());
+    return toCaller(terminated.mono());
   }
 
   private Throwable explain(Throwable failure) {
@@ -503,7 +504,7 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
     }
     applier.halt();
     applier.watches().close(why.toException(false));
-    terminating.tryEmitValue(why);
+    terminating.close(Mono.just(why));
     if (begun.compareAndSet(false, true)) {
       opened.tryEmitEmpty();
     }
@@ -547,10 +548,6 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
     Throwable first = why.cause() != null ? why.cause() : lateFailure.get();
     Throwable cause = first == null && closeFailure != null ? explain(closeFailure) : first;
     started.tryEmitError(cause != null ? cause : Termination.STOPPED.toException(false));
-    if (cause == null) {
-      terminated.tryEmitEmpty();
-    } else {
-      terminated.tryEmitError(cause);
-    }
+    terminated.close(cause == null ? Mono.empty() : Mono.error(cause));
   }
 }

@@ -16,6 +16,7 @@ import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.linkage.Linkage;
 import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.internal.concurrent.Broadcast;
 import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.internal.concurrent.Blocking;
@@ -124,8 +125,8 @@ public final class ReplicaRuntime implements Service {
   private final AtomicReference<@Nullable Termination> aborted = new AtomicReference<>();
   private final Sinks.Empty<Void> opened = Sinks.empty();
   private final Sinks.Empty<Void> started = Sinks.empty();
-  private final Sinks.Empty<Void> terminating = Sinks.empty();
-  private final Sinks.Empty<Void> terminated = Sinks.empty();
+  private final Broadcast<Void> terminating = new Broadcast<>();
+  private final Broadcast<Void> terminated = new Broadcast<>();
 
   /** Creates a host that has opened nothing, given the remedy for a damaged directory. */
   public ReplicaRuntime(HostConfig config, Groups groups, int maxGroups, String remedy) {
@@ -197,7 +198,7 @@ public final class ReplicaRuntime implements Service {
 
   /** Signals as soon as the host begins to terminate. */
   public Mono<?> terminating() {
-    return terminating.asMono();
+    return terminating.mono();
   }
 
   /** Returns the parts of a group's replica that backups and admin requests use, if it runs. */
@@ -394,7 +395,7 @@ public final class ReplicaRuntime implements Service {
     long earlier = log.directory().promiseNanos();
     if (config.promiseNanos() < earlier) {
       Mono.delay(Duration.ofNanos(earlier), config.environment().scheduler(Environment.Pool.RAFT))
-          .takeUntilOther(terminating.asMono())
+          .takeUntilOther(terminating.mono())
           .flatMap(expired -> onIoThread(() -> log.directory().storePromise(config.promiseNanos())))
           .onErrorComplete()
           .subscribe();
@@ -449,7 +450,7 @@ public final class ReplicaRuntime implements Service {
         () -> {
           int before = running.size() + running.leaders();
           Scheduler timer = config.environment().scheduler(Environment.Pool.TIMER);
-          return Termination.await(terminated.asMono(), config.requestTimeout(), timer)
+          return Termination.await(terminated.mono(), config.requestTimeout(), timer)
               .onErrorResume(
                   timeout -> running.size() + running.leaders() < before,
                   timeout -> awaitTermination());
@@ -458,7 +459,7 @@ public final class ReplicaRuntime implements Service {
 
   @Override
   public Mono<Void> onTermination() {
-    return IsolatedSubscriber.protect(terminated.asMono().publishOn(results), config.environment());
+    return IsolatedSubscriber.protect(terminated.mono().publishOn(results), config.environment());
   }
 
   private Throwable explain(Throwable failure) {
@@ -478,7 +479,7 @@ public final class ReplicaRuntime implements Service {
     boolean aborts = !why.clean() && aborted.compareAndSet(null, why);
     List<Lifecycle<?, ?>> nodes = refuseReplicas();
     boolean first = termination.compareAndSet(null, why);
-    terminating.tryEmitEmpty();
+    terminating.close(Mono.empty());
     logTicks.dispose();
     if (aborts) {
       shared.monitor().stop();
@@ -533,11 +534,7 @@ public final class ReplicaRuntime implements Service {
     Throwable cause = cause(closeFailure);
     started.tryEmitError(cause != null ? cause : notRunning());
     config.environment().release();
-    if (cause == null) {
-      terminated.tryEmitEmpty();
-    } else {
-      terminated.tryEmitError(cause);
-    }
+    terminated.close(cause == null ? Mono.empty() : Mono.error(cause));
   }
 
   /** Returns the first fatal error, even one during a clean shutdown, or else the given one. */

@@ -9,8 +9,10 @@ import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.LogAccess;
 import io.raftwire.raft.storage.internal.wal.GroupLog;
 import io.raftwire.raftpb.Entry;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.function.Consumer;
 
 /** The pending calls of {@link LogAccess#read}. Accessed on the Raft thread. */
@@ -21,7 +23,7 @@ public final class LogReads {
   private final NodeContext node;
   private final GroupLog log;
   private final Consumer<Throwable> onFailure;
-  private final List<Read> waiting = new ArrayList<>();
+  private final Queue<Read> waiting = new PriorityQueue<>(1, Comparator.comparingLong(Read::from));
 
   public LogReads(NodeContext node, GroupLog log, Consumer<Throwable> onFailure) {
     this.node = node;
@@ -34,17 +36,17 @@ public final class LogReads {
   }
 
   public void serve(long committedIndex) {
-    if (waiting.isEmpty()) {
-      return;
+    while (!waiting.isEmpty() && waiting.element().from() <= committedIndex) {
+      Read read = waiting.remove();
+      if (!read.request().isDone()) {
+        node.scheduler(Environment.Pool.IO).schedule(() -> read(read, committedIndex));
+      }
     }
-    waiting.removeIf(
-        read -> {
-          boolean available = read.from() <= committedIndex;
-          if (available) {
-            node.scheduler(Environment.Pool.IO).schedule(() -> read(read, committedIndex));
-          }
-          return available || read.request().isDone();
-        });
+  }
+
+  /** Discards the reads that were cancelled. */
+  public void tick() {
+    waiting.removeIf(read -> read.request().isDone());
   }
 
   private void read(Read read, long committedIndex) {

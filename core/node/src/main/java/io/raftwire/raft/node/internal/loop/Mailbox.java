@@ -11,6 +11,7 @@ import io.raftwire.raft.PeerProgress;
 import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.internal.concurrent.Broadcast;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.NodeStatus;
@@ -51,7 +52,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 
 /**
  * The entrance to a {@link Replica}: passes ticks, received messages and requests to it on the Raft
@@ -84,7 +84,7 @@ public final class Mailbox
   private final Requests requests;
   private final ReadBatcher reads;
 
-  private final Sinks.Many<NodeStatus> statuses = Sinks.many().replay().latest();
+  private final Broadcast<NodeStatus> statuses = new Broadcast<>();
   private volatile NodeStatus status;
   // Whether the status has expired. Written under the lock, which also orders the emissions.
   private volatile boolean stalled;
@@ -123,7 +123,7 @@ public final class Mailbox
             NodeStatus.Condition.NO_LEADER,
             false,
             Members.NONE);
-    statuses.tryEmitNext(status);
+    statuses.emit(status);
   }
 
   /**
@@ -546,7 +546,7 @@ public final class Mailbox
               publishStall();
               node.recorder().stopped();
             })
-        .doOnTerminate(() -> statuses.tryEmitComplete())
+        .doOnTerminate(this::closeStatuses)
         .subscribeOn(node.scheduler(Environment.Pool.RAFT));
   }
 
@@ -583,7 +583,11 @@ public final class Mailbox
   }
 
   private synchronized void emitStatus() {
-    statuses.tryEmitNext(unlessExpired(status));
+    statuses.emit(unlessExpired(status));
+  }
+
+  private synchronized void closeStatuses() {
+    statuses.close(Mono.empty());
   }
 
   @Override
@@ -653,7 +657,7 @@ public final class Mailbox
 
   public Flux<NodeStatus> statuses() {
     return statuses
-        .asFlux()
+        .flux()
         .onBackpressureLatest()
         .publishOn(node.scheduler(Environment.Pool.RESULTS), QUEUED_STATUSES)
         .onBackpressureLatest();

@@ -346,6 +346,7 @@ final class Replica {
 
   private void tickRequests(Reads reads, Requests requests) {
     reads.tick();
+    logReads.tick();
     requests.expire(state.leader != 0, state.commitIndex - applier.appliedIndex());
   }
 

@@ -4,6 +4,7 @@ package io.raftwire.raft.node.internal.proposal;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.internal.concurrent.Subscribers;
 import io.raftwire.raft.node.internal.concurrent.Request;
 import io.raftwire.raft.node.internal.concurrent.SubscriptionSpan;
 import io.raftwire.raft.node.internal.runtime.NodeContext;
@@ -11,6 +12,8 @@ import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -40,7 +43,7 @@ public final class ProposalMono extends Mono<Object> implements Request.Receiver
   private final boolean traced;
 
   // Guarded by this. It is null unless an attempt is running.
-  private @Nullable List<Waiter> waiters;
+  private @Nullable Collection<Waiter> waiters;
 
   // These belong to the running attempt.
   private Proposal proposal;
@@ -94,7 +97,7 @@ public final class ProposalMono extends Mono<Object> implements Request.Receiver
       waiters = new ArrayList<>(1);
     }
     if (!waiter.isCancelled()) {
-      waiters.add(waiter);
+      waiters = Subscribers.add(waiters, waiter);
     }
     return first;
   }
@@ -105,8 +108,8 @@ public final class ProposalMono extends Mono<Object> implements Request.Receiver
     }
   }
 
-  private synchronized List<Waiter> endAttempt() {
-    List<Waiter> ended = waiters == null ? List.of() : waiters;
+  private synchronized Collection<Waiter> endAttempt() {
+    Collection<Waiter> ended = waiters == null ? List.of() : waiters;
     waiters = null;
     return ended;
   }
@@ -143,15 +146,16 @@ public final class ProposalMono extends Mono<Object> implements Request.Receiver
       recorded = true;
       node.recorder().succeeded(Duration.ofNanos(node.now() - startedAt));
     }
-    List<Waiter> ended = endAttempt();
+    Iterator<Waiter> ended = endAttempt().iterator();
+    Waiter first = ended.hasNext() ? ended.next() : null;
     // Each further subscriber gets a task of its own, so that none can block another.
-    for (int i = 1; i < ended.size(); i++) {
-      Waiter waiter = ended.get(i);
+    while (ended.hasNext()) {
+      Waiter waiter = ended.next();
       node.scheduler(Environment.Pool.RESULTS).schedule(() -> waiter.signal(result, failure));
     }
     try {
-      if (!ended.isEmpty()) {
-        ended.get(0).signal(result, failure);
+      if (first != null) {
+        first.signal(result, failure);
       }
     } catch (Throwable e) {
       node.settings().environment().subscriberFailed(e);
