@@ -9,6 +9,7 @@ import io.raftwire.examples.bench.growth.Service.Settings;
 import io.raftwire.examples.etcd.testing.Ports;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -78,7 +79,7 @@ final class Deployment<S extends Service> implements AutoCloseable {
   PeerUrls unreachableUrls() throws IOException {
     Socket socket = new Socket();
     reservedPorts.add(socket);
-    socket.bind(new InetSocketAddress("127.0.0.1", 0));
+    socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     return url(socket.getLocalPort());
   }
 
