@@ -37,8 +37,12 @@ final class LatestValue<T> {
   }
 
   synchronized void set(T value) {
+    T before = latest;
     latest = value;
-    changes.emit(value);
+    // Each tick sets a status, and would otherwise visit all subscribers.
+    if (before == null || !key.apply(before).equals(key.apply(value))) {
+      changes.emit(value);
+    }
   }
 
   /** Sets a value, unless another one has followed the expected one. */
@@ -69,6 +73,6 @@ final class LatestValue<T> {
   }
 
   private Flux<T> later() {
-    return changes.flux().distinctUntilChanged(key).onBackpressureLatest().publishOn(results, 1);
+    return changes.flux().onBackpressureLatest().publishOn(results, 1);
   }
 }
