@@ -44,6 +44,11 @@
       <artifactId>raftwire-metrics-node</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-admin</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
@@ -87,6 +92,17 @@
     <plugins>
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>
+        <configuration>
+          <filters combine.children="append">
+            <!-- That jar is runnable, so it has copies of its dependencies. -->
+            <filter>
+              <artifact>io.raftwire:raftwire-admin</artifact>
+              <includes>
+                <include>io/raftwire/examples/admin/**</include>
+              </includes>
+            </filter>
+          </filters>
+        </configuration>
       </plugin>
     </plugins>
   </build>
