@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
+import reactor.util.context.Context;
 import reactor.util.context.ContextView;
 
 /**
@@ -76,10 +76,10 @@ public final class ClientSession implements GroupService {
   private final Scheduler clock;
   private final Duration timeout;
   private final Budget budget;
-  private final Sinks.Empty<Void> stopped = Sinks.empty();
+  private final SharedOutcome<Void> stopped = new SharedOutcome<>();
   private final Map<Long, Sequences> groups = new ConcurrentHashMap<>();
   // The pending request for each group's index, which all its commands share.
-  private final Map<Long, Mono<GroupResponse>> locating = new ConcurrentHashMap<>();
+  private final Map<Long, SharedOutcome<GroupResponse>> locating = new ConcurrentHashMap<>();
 
   /** Creates a session whose pending commands have a max size, unless there is only one. */
   public ClientSession(
@@ -117,7 +117,7 @@ public final class ClientSession implements GroupService {
         context ->
             new OrderedCommands(
                     request -> new Command(request).asAttempts(context),
-                    stopped.asMono(),
+                    stopped.mono(),
                     clock,
                     results,
                     timeout)
@@ -126,7 +126,7 @@ public final class ClientSession implements GroupService {
 
   /** Fails the streams of commands that wait, once the router refuses all requests. */
   public void stop() {
-    stopped.tryEmitEmpty();
+    stopped.close(Mono.empty());
   }
 
   /**
@@ -153,38 +153,46 @@ public final class ClientSession implements GroupService {
   /** Returns a recent index of a group, or why there is none within the timeout. */
   private Mono<GroupResponse> locate(long group, ContextView context) {
     long deadline = clock.now(TimeUnit.NANOSECONDS) + timeout.toNanos();
-    Mono<GroupResponse> joined = locating.get(group);
+    SharedOutcome<GroupResponse> joined = locating.get(group);
     if (joined == null) {
       return sharedLocate(group, context);
     }
     // The request that another command has started may time out long before this command does.
-    return joined.flatMap(
-        first -> {
-          long left = deadline - clock.now(TimeUnit.NANOSECONDS);
-          return left > 0
-                  && (first.status() == Status.NO_LEADER || first.status() == Status.TIMEOUT)
-              ? sharedLocate(group, context)
-                  .timeout(Duration.ofNanos(left), Mono.just(first), clock)
-              : Mono.just(first);
-        });
+    return joined
+        .mono()
+        .flatMap(
+            first -> {
+              long left = deadline - clock.now(TimeUnit.NANOSECONDS);
+              return left > 0
+                      && (first.status() == Status.NO_LEADER || first.status() == Status.TIMEOUT)
+                  ? sharedLocate(group, context)
+                      .timeout(Duration.ofNanos(left), Mono.just(first), clock)
+                  : Mono.just(first);
+            });
   }
 
   private Mono<GroupResponse> sharedLocate(long group, ContextView context) {
-    return locating.computeIfAbsent(
-        group,
-        any ->
-            router
-                .exchange(GroupRequest.of(Kind.LOCATE, group, ByteString.EMPTY))
-                .single()
-                .doOnNext(
-                    located -> {
-                      if (located.isOk()) {
-                        groups.computeIfAbsent(group, none -> new Sequences()).learn(located);
-                      }
-                      locating.remove(group);
-                    })
-                .contextWrite(context)
-                .cache());
+    SharedOutcome<GroupResponse> outcome = new SharedOutcome<>();
+    SharedOutcome<GroupResponse> running = locating.putIfAbsent(group, outcome);
+    if (running != null) {
+      return running.mono();
+    }
+    router
+        .exchange(GroupRequest.of(Kind.LOCATE, group, ByteString.EMPTY))
+        .single()
+        .doOnNext(
+            located -> {
+              if (located.isOk()) {
+                groups.computeIfAbsent(group, none -> new Sequences()).learn(located);
+              }
+              locating.remove(group);
+            })
+        .subscribe(
+            located -> outcome.close(Mono.just(located)),
+            cause -> outcome.close(Mono.error(cause)),
+            null,
+            Context.of(context));
+    return outcome.mono();
   }
 
   private static boolean needsNumber(GroupRequest request) {
@@ -245,7 +253,7 @@ public final class ClientSession implements GroupService {
     private final GroupRequest request;
 
     // Guarded by this. It stays once it has the final outcome.
-    private Sinks.@Nullable One<GroupResponse> attempt;
+    private @Nullable SharedOutcome<GroupResponse> attempt;
 
     // It is null unless an attempt is running, or an earlier one may have taken effect.
     private volatile @Nullable Session number;
@@ -258,22 +266,22 @@ public final class ClientSession implements GroupService {
 
     @Override
     public void subscribe(CoreSubscriber<? super GroupResponse> actual) {
-      Sinks.One<GroupResponse> outcome;
+      SharedOutcome<GroupResponse> outcome;
       boolean first;
       synchronized (this) {
         first = attempt == null;
-        outcome = attempt == null ? Sinks.unsafe().one() : attempt;
+        outcome = attempt == null ? new SharedOutcome<>() : attempt;
         attempt = outcome;
       }
       try {
-        outcome.asMono().subscribe(actual);
+        outcome.mono().subscribe(actual);
       } finally {
         // Later subscribers wait for this attempt, so neither an error nor a cancellation stops it.
         if (first) {
           Mono.defer(this::start)
               .subscribe(
-                  response -> outcome.tryEmitValue(finish(response)),
-                  outcome::tryEmitError,
+                  response -> outcome.close(Mono.just(finish(response))),
+                  cause -> outcome.close(Mono.error(cause)),
                   null,
                   actual.currentContext());
         }

@@ -20,10 +20,12 @@ import io.raftwire.raft.node.spi.HostRecorder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** A founded host on a disk, with meters and a client port, whose groups each keep a sum. */
 final class SingleHost implements AutoCloseable {
@@ -101,6 +103,9 @@ final class SingleHost implements AutoCloseable {
     clients.forEach(client -> client.closeGracefully().block());
     host.stop().block();
     registry.close();
+    // Its threads keep the host reachable for a moment, which would raise the next trial's
+    // baseline.
+    Mono.delay(Duration.ofMillis(300)).block();
   }
 
   /** The handles of a host or of a client. */
