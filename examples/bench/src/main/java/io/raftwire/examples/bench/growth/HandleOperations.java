@@ -7,6 +7,8 @@ import static io.raftwire.examples.bench.growth.Checks.expect;
 import io.raftwire.examples.bench.growth.SingleHost.Handles;
 import java.util.ArrayList;
 import java.util.Collections;
+import io.raftwire.raft.client.RaftGroup;
+import org.reactivestreams.Publisher;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -71,99 +73,56 @@ final class HandleOperations {
   }
 
   private static void commands(Handles handles, int size, Trial trial) throws Exception {
-    trial.time(() -> sumOfAll(size, i -> handles.group(i % GROUPS).propose(1L)));
-    trial.measureHeap();
+    start(size, handles, group -> group.propose(1L), trial);
     expect("total", handles.total(GROUPS), GROUPS + size);
   }
 
   private static void queries(Handles handles, int size, Trial trial) throws Exception {
-    trial.time(
-        () -> expect("total", sumOfAll(size, i -> handles.group(i % GROUPS).read(0L)), size));
-    trial.measureHeap();
-  }
-
-  /** Subscribes to all requests at once. With flatMap, its own growth would be measured. */
-  private static long sumOfAll(int size, IntFunction<Mono<Long>> request) {
-    List<CompletableFuture<Long>> results =
-        IntStream.range(0, size).mapToObj(request).map(Mono::toFuture).toList();
-    return results.stream().mapToLong(CompletableFuture::join).sum();
+    start(size, handles, group -> group.read(0L).filter(sum -> sum == 1).single(), trial);
   }
 
   /** Each stream sends one command, and stays open until it is cancelled. */
   private static void streams(Handles handles, int size, Trial trial) throws Exception {
-    Arrivals results = new Arrivals(size);
-    List<Disposable> streams = new ArrayList<>();
-    trial.time(
-        () -> {
-          for (int i = 0; i < size; i++) {
-            streams.add(
-                handles
-                    .group(i % GROUPS)
-                    .proposeAll(Flux.<Long>never().startWith(1L))
-                    .subscribe(sum -> results.arrive(), results::fail));
-          }
-          results.await();
-        });
-    trial.measureHeap();
-    leave(streams, handles, trial);
+    Flux<Long> commands = Flux.<Long>never().startWith(1L);
+    cancel(start(size, handles, group -> group.proposeAll(commands), trial), handles, trial);
     expect("total", handles.total(GROUPS), GROUPS + size);
   }
 
   private static void watchers(Handles handles, int size, Trial trial) throws Exception {
-    Arrivals first = new Arrivals(size);
-    Arrivals changed = new Arrivals(size);
-    List<Disposable> watches = new ArrayList<>();
+    Audience watchers = start(size, any -> handles.group(0), group -> group.watch(0L), trial);
     trial.time(
         () -> {
-          for (int i = 0; i < size; i++) {
-            watches.add(
-                handles
-                    .group(0)
-                    .watch(0L)
-                    .doOnError(changed::fail)
-                    .subscribe(sum -> (sum == 1 ? first : changed).arrive(), first::fail));
-          }
-          first.await();
           handles.group(0).propose(1L).block();
-          changed.await();
+          watchers.expect(2L * size);
         });
-    trial.measureHeap();
-    leave(watches, handles, trial);
+    cancel(watchers, handles, trial);
   }
 
-  private static void leave(List<Disposable> subscriptions, Handles handles, Trial trial)
+  /** Starts all requests at once, to the groups in turn, and waits for one result of each. */
+  private static Audience start(
+      int size,
+      Handles handles,
+      Function<RaftGroup<Long, Long, Long, Long>, Publisher<Long>> request,
+      Trial trial)
       throws Exception {
-    Collections.shuffle(subscriptions, new Random(1));
+    Audience callers = new Audience();
+    AtomicInteger next = new AtomicInteger();
+    trial.time(
+        () ->
+            callers.subscribe(
+                size, () -> request.apply(handles.group(next.getAndIncrement() % GROUPS))));
+    trial.measureHeap();
+    trial.time(() -> callers.expect(size));
+    trial.measureHeap();
+    return callers;
+  }
+
+  private static void cancel(Audience callers, Handles handles, Trial trial) throws Exception {
     trial.time(
         () -> {
-          subscriptions.forEach(Disposable::dispose);
+          callers.cancel();
           // The host handles this after the cancellations.
           handles.group(0).propose(0L).block();
         });
-  }
-
-  /** Waits for a number of signals, or the first failure. */
-  private static final class Arrivals {
-
-    private final CompletableFuture<Boolean> all = new CompletableFuture<>();
-    private final AtomicInteger missing;
-
-    Arrivals(int count) {
-      missing = new AtomicInteger(count);
-    }
-
-    void arrive() {
-      if (missing.decrementAndGet() == 0) {
-        all.complete(true);
-      }
-    }
-
-    void fail(Throwable cause) {
-      all.completeExceptionally(cause);
-    }
-
-    void await() {
-      all.join();
-    }
   }
 }
