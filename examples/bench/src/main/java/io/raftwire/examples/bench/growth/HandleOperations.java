@@ -5,20 +5,12 @@ package io.raftwire.examples.bench.growth;
 import static io.raftwire.examples.bench.growth.Checks.expect;
 
 import io.raftwire.examples.bench.growth.SingleHost.Handles;
-import java.util.ArrayList;
-import java.util.Collections;
 import io.raftwire.raft.client.RaftGroup;
-import org.reactivestreams.Publisher;
 import java.util.List;
-import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import java.util.function.IntFunction;
-import java.util.stream.IntStream;
-import reactor.core.Disposable;
+import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /** The operations of a group's handle, in a client and on a host. */
 final class HandleOperations {
@@ -27,6 +19,8 @@ final class HandleOperations {
   // sizes
   // stay within those limits up to 17 times.
   private static final int GROUPS = 8;
+
+  private static final int WATCHERS_AT_ONCE = 1_000;
 
   static final List<Operation> ALL =
       List.of(
@@ -89,7 +83,17 @@ final class HandleOperations {
   }
 
   private static void watchers(Handles handles, int size, Trial trial) throws Exception {
-    Audience watchers = start(size, any -> handles.group(0), group -> group.watch(0L), trial);
+    Audience watchers = new Audience();
+    trial.time(
+        () -> {
+          // If all came at once, the last ones could time out before their first value.
+          for (int present = 0; present < size; present += WATCHERS_AT_ONCE) {
+            int more = Math.min(WATCHERS_AT_ONCE, size - present);
+            watchers.subscribe(more, () -> handles.group(0).watch(0L));
+            watchers.expect(present + more);
+          }
+        });
+    trial.measureHeap();
     trial.time(
         () -> {
           handles.group(0).propose(1L).block();
