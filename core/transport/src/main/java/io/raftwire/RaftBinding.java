@@ -5,8 +5,8 @@ package io.raftwire;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.Raft.SnapshotStatus;
 import io.raftwire.RaftTransport.Selection;
-import io.raftwire.internal.Completion;
 import io.raftwire.internal.LogLimiter;
+import io.raftwire.internal.SharedOutcome;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ public final class RaftBinding implements Disposable {
   private final Raft raft;
   private final RaftTransport transport;
   private final Disposable.Composite subscriptions = Disposables.composite();
-  private final Completion disposed = new Completion();
+  private final SharedOutcome<Void> disposed = new SharedOutcome<>();
 
   private RaftBinding(Raft raft, RaftTransport transport) {
     this.raft = raft;
@@ -105,7 +105,7 @@ public final class RaftBinding implements Disposable {
     Objects.requireNonNull(messages, "messages");
     // In doOnNext, the caller's onErrorContinue would skip a message whose offer has failed.
     return Flux.from(messages)
-        .takeUntilOther(disposed.asMono())
+        .takeUntilOther(disposed.mono())
         .all(
             message -> {
               offer(message);
@@ -160,7 +160,7 @@ public final class RaftBinding implements Disposable {
   @Override
   public void dispose() {
     subscriptions.dispose();
-    disposed.complete();
+    disposed.close(Mono.empty());
   }
 
   /**

@@ -353,7 +353,11 @@ class TrueTransportMetersTest {
             routes ->
                 routes
                     .get("/raft/probing", (in, out) -> out.sendString(health).then())
-                    .post("/raft", (in, out) -> in.receive().then(out.status(204).header("X-Etcd-Cluster-ID", "1").send())));
+                    .post(
+                        "/raft",
+                        (in, out) ->
+                            in.receive()
+                                .then(out.status(204).header("X-Etcd-Cluster-ID", "1").send())));
     RaftHttpTransport sender =
         start(1, one, peer, config -> config.linkTimeout(Duration.ofSeconds(1)));
     // The peer has refused the streams, so it is inactive although it responds to probes.

@@ -6,7 +6,7 @@ import io.raftwire.Delivery;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.RaftTransport.Selection;
 import io.raftwire.RaftwireException;
-import io.raftwire.internal.Completion;
+import io.raftwire.internal.SharedOutcome;
 import io.raftwire.internal.Turns;
 import io.raftwire.raftpb.Message;
 import java.util.Objects;
@@ -31,7 +31,7 @@ public final class Inbox {
   private final InboundQueue<InboundMessage>.Backlog posts;
   // Diverted proposals never back-pressure their stream, so a full backlog rejects them.
   private final InboundQueue<InboundMessage>.Backlog diverted;
-  private final Completion completed = new Completion();
+  private final SharedOutcome<Void> completed = new SharedOutcome<>();
 
   // Guarded by this, which also orders proposals while they change queues.
   private boolean diverting;
@@ -72,7 +72,7 @@ public final class Inbox {
    */
   public int complete() {
     int waiting = messages.complete().size() + proposals.complete().size();
-    completed.complete();
+    completed.close(Mono.empty());
     return waiting;
   }
 
@@ -141,7 +141,7 @@ public final class Inbox {
    */
   public Mono<Void> deliver(Message message) {
     return completed
-        .asMono()
+        .mono()
         .then(Mono.<Void>error(() -> new RaftFailedException("this member is stopping", null)))
         .or(Mono.defer(() -> toRaft(message)));
   }

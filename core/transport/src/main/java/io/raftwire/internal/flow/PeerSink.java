@@ -10,9 +10,9 @@ import io.raftwire.PeerChannel;
 import io.raftwire.SendOutcome;
 import io.raftwire.TransportStoppedException;
 import io.raftwire.UnknownPeerException;
-import io.raftwire.internal.Completion;
 import io.raftwire.internal.IsolatedSubscriber;
 import io.raftwire.internal.OwnContext;
+import io.raftwire.internal.SharedOutcome;
 import io.raftwire.internal.Turns;
 import io.raftwire.raftpb.MessageType;
 import java.util.Objects;
@@ -59,7 +59,7 @@ public final class PeerSink<T> {
   private final Function<T, MessageType> type;
   private final Set<Sender> senders = ConcurrentHashMap.newKeySet();
   private final WaitingSenders waiting = new WaitingSenders();
-  private final Completion closing = new Completion();
+  private final SharedOutcome<Void> closing = new SharedOutcome<>();
   private volatile boolean closed;
   private volatile boolean removed;
 
@@ -112,7 +112,7 @@ public final class PeerSink<T> {
                   peer, LinkFailure.of(PeerChannel.SNAPSHOT, "post", Reason.LOCAL, detail));
             });
     // The close signal comes first, because subscribing to the transfer already starts it.
-    return Mono.firstWithSignal(closing.asMono().then(failure), transfer);
+    return Mono.firstWithSignal(closing.mono().then(failure), transfer);
   }
 
   /** Notes that a lane may have capacity, or that the peer's status has changed. */
@@ -129,7 +129,7 @@ public final class PeerSink<T> {
   public void close() {
     closed = true;
     senders.forEach(sender -> sender.drain(turns::runLater));
-    closing.complete();
+    closing.close(Mono.empty());
   }
 
   /** One subscription to a publisher. Its drain loop signals the result. */

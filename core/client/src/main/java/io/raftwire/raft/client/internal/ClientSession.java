@@ -9,6 +9,7 @@ import io.raftwire.group.GroupRequest.Session;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.group.GroupService;
+import io.raftwire.internal.SharedOutcome;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;

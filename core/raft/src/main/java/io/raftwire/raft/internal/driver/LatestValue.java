@@ -55,7 +55,7 @@ final class LatestValue<T> {
   /** Terminates the subscribers as the {@code Mono} does, after the latest value. */
   synchronized void close(Mono<T> last) {
     ending = last;
-    changes.close(Mono.empty());
+    changes.close();
   }
 
   /** Emits the present value on the subscriber's thread, and then the changes as results. */

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +14,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
-import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 import reactor.test.subscriber.TestSubscriber;
 
@@ -32,39 +30,28 @@ class BroadcastTest {
         .expectNext(2)
         .then(() -> broadcast.emit(3))
         .expectNext(3)
-        .then(() -> broadcast.close(Mono.empty()))
+        .then(() -> broadcast.close())
         .verifyComplete();
   }
 
   @Test
-  void aSubscriberWithoutDemandSkipsToTheLatestValueBeforeTheError() {
+  void aSubscriberWithoutDemandSkipsToTheLatestValueBeforeTheClose() {
     StepVerifier.create(broadcast.flux(), 0)
         .then(() -> List.of(1, 2).forEach(broadcast::emit))
-        .then(() -> broadcast.close(Mono.error(new IOException())))
+        .then(() -> broadcast.close())
         .thenRequest(1)
         .expectNext(2)
-        .verifyError(IOException.class);
+        .verifyComplete();
   }
 
   @Test
   void nothingChangesAfterTheFirstClose() {
     broadcast.emit(1);
-    broadcast.close(Mono.empty());
+    broadcast.close();
     broadcast.emit(2);
-    broadcast.close(Mono.error(new IOException()));
+    broadcast.close();
 
     StepVerifier.create(broadcast.flux()).expectNext(1).verifyComplete();
-  }
-
-  @Test
-  void thePresentAndTheLaterSubscribersGetTheLastSignal() {
-    CompletableFuture<?> present = broadcast.mono().toFuture();
-    assertThat(present).isNotDone();
-
-    broadcast.close(Mono.just(7));
-
-    assertThat(present.getNow(null)).isEqualTo(7);
-    StepVerifier.create(broadcast.mono()).expectNext(7).verifyComplete();
   }
 
   @Test
@@ -126,7 +113,7 @@ class BroadcastTest {
         CompletableFuture.runAsync(
             () -> {
               IntStream.rangeClosed(1, last).forEach(broadcast::emit);
-              broadcast.close(Mono.empty());
+              broadcast.close();
             });
     List<CompletableFuture<List<Integer>>> received =
         IntStream.range(0, 100).mapToObj(i -> broadcast.flux().collectList().toFuture()).toList();

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.concurrent;
 
+import io.raftwire.internal.IsolatedSubscriber;
 import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import java.time.Duration;

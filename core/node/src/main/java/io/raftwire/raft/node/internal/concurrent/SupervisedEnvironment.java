@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.concurrent;
 
+import io.raftwire.internal.IsolatedSubscriber;
 import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.spi.Environment;
@@ -26,7 +27,7 @@ import reactor.core.scheduler.Scheduler;
  *
  * <p>A full heap is the JVM's failure. The shutdown needs memory too, so it may not complete.
  */
-public final class SupervisedEnvironment implements Environment {
+public final class SupervisedEnvironment implements Environment, IsolatedSubscriber.Listener {
 
   private static final int MAX_RESULTS_QUEUES = 64;
 
@@ -68,6 +69,7 @@ public final class SupervisedEnvironment implements Environment {
   /**
    * Logs what a subscriber has thrown. A lack of memory may have hit the node's own code instead.
    */
+  @Override
   public void subscriberFailed(Throwable cause) {
     if (cause instanceof OutOfMemoryError) {
       escalate(cause);

@@ -3,8 +3,8 @@
 package io.raftwire.raft.node.internal.control;
 
 import io.raftwire.RaftwireException;
+import io.raftwire.internal.IsolatedSubscriber;
 import io.raftwire.raft.node.BackupInfo;
-import io.raftwire.raft.node.internal.concurrent.IsolatedSubscriber;
 import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.runtime.HostConfig;
 import io.raftwire.raft.node.spi.Environment;

@@ -4,6 +4,7 @@ package io.raftwire.raft.node.internal.lifecycle;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
+import io.raftwire.internal.IsolatedSubscriber;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.CommandTooLargeException;
 import io.raftwire.raft.client.ReadConsistency;
@@ -12,7 +13,6 @@ import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftReplica;
 import io.raftwire.raft.node.SnapshotInfo;
 import io.raftwire.raft.node.StateMachine;
-import io.raftwire.raft.node.internal.concurrent.IsolatedSubscriber;
 import io.raftwire.raft.node.internal.concurrent.SubscriptionSpan;
 import io.raftwire.raft.node.internal.foreign.ClusterMode;
 import io.raftwire.raft.node.internal.loop.Mailbox;

@@ -3,6 +3,7 @@
 package io.raftwire.raft.node.internal.lifecycle;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.internal.IsolatedSubscriber;
 import io.raftwire.raft.client.InvalidRequestIdException;
 import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.RequestException;
@@ -11,7 +12,6 @@ import io.raftwire.raft.node.ClusterStatus;
 import io.raftwire.raft.node.Membership;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;
-import io.raftwire.raft.node.internal.concurrent.IsolatedSubscriber;
 import io.raftwire.raft.node.internal.control.BackupTask;
 import io.raftwire.raft.node.internal.proposal.ProposalMono;
 import io.raftwire.raft.node.internal.proto.AdminEvent;

@@ -6,13 +6,13 @@ import io.raftwire.MemberRemovedException;
 import io.raftwire.RaftwireException;
 import io.raftwire.SnapshotStore;
 import io.raftwire.TransportRecorder;
-import io.raftwire.raft.internal.concurrent.Broadcast;
+import io.raftwire.internal.IsolatedSubscriber;
+import io.raftwire.internal.SharedOutcome;
 import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.concurrent.Blocking;
-import io.raftwire.raft.node.internal.concurrent.IsolatedSubscriber;
 import io.raftwire.raft.node.internal.concurrent.StopSignals;
 import io.raftwire.raft.node.internal.concurrent.SupervisedEnvironment;
 import io.raftwire.raft.node.internal.concurrent.Termination;
@@ -81,10 +81,10 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
   private final AtomicReference<@Nullable Termination> termination = new AtomicReference<>();
   // The first fatal error during a clean shutdown.
   private final AtomicReference<@Nullable Throwable> lateFailure = new AtomicReference<>();
-  private final Broadcast<Termination> terminating = new Broadcast<>();
+  private final SharedOutcome<Termination> terminating = new SharedOutcome<>();
   private final Sinks.Empty<Void> opened = Sinks.empty();
   private final Sinks.Empty<Void> started = Sinks.empty();
-  private final Broadcast<Void> terminated = new Broadcast<>();
+  private final SharedOutcome<Void> terminated = new SharedOutcome<>();
 
   private volatile @Nullable SnapshotDirectory snapshots;
 

@@ -12,15 +12,15 @@ import io.raftwire.TransportRecorder;
 import io.raftwire.group.ClientPort;
 import io.raftwire.group.ClientRecorder;
 import io.raftwire.group.GroupSpan;
+import io.raftwire.internal.IsolatedSubscriber;
 import io.raftwire.internal.LogLimiter;
+import io.raftwire.internal.SharedOutcome;
 import io.raftwire.internal.linkage.Linkage;
 import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.client.RequestException;
-import io.raftwire.raft.internal.concurrent.Broadcast;
 import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.internal.concurrent.Blocking;
-import io.raftwire.raft.node.internal.concurrent.IsolatedSubscriber;
 import io.raftwire.raft.node.internal.concurrent.Permits;
 import io.raftwire.raft.node.internal.concurrent.StopSignals;
 import io.raftwire.raft.node.internal.concurrent.Termination;
@@ -125,8 +125,8 @@ public final class ReplicaRuntime implements Service {
   private final AtomicReference<@Nullable Termination> aborted = new AtomicReference<>();
   private final Sinks.Empty<Void> opened = Sinks.empty();
   private final Sinks.Empty<Void> started = Sinks.empty();
-  private final Broadcast<Void> terminating = new Broadcast<>();
-  private final Broadcast<Void> terminated = new Broadcast<>();
+  private final SharedOutcome<Void> terminating = new SharedOutcome<>();
+  private final SharedOutcome<Void> terminated = new SharedOutcome<>();
 
   /** Creates a host that has opened nothing, given the remedy for a damaged directory. */
   public ReplicaRuntime(HostConfig config, Groups groups, int maxGroups, String remedy) {

@@ -587,7 +587,7 @@ public final class Mailbox
   }
 
   private synchronized void closeStatuses() {
-    statuses.close(Mono.empty());
+    statuses.close();
   }
 
   @Override

@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.raft.client.internal;
+package io.raftwire.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.raft.client.internal;
+package io.raftwire.internal;
 
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,15 +14,18 @@ import reactor.core.publisher.Sinks;
  * array of all subscribers for each subscription and cancellation. Here, those take constant time.
  * Thread-safe; it signals no subscriber under its lock.
  */
-final class SharedOutcome<T> {
+public final class SharedOutcome<T> {
 
   // Guarded by this.
   private final Set<Sinks.Empty<Void>> waiting = new LinkedHashSet<>();
   private @Nullable Mono<T> outcome;
 
+  /** Creates an outcome that is not known yet. */
+  public SharedOutcome() {}
+
   /** Returns the signal of {@link #close}. */
-  Mono<T> mono() {
-    return Mono.defer(this::join);
+  public Mono<T> mono() {
+    return IsolatedSubscriber.protect(Mono.defer(this::join), IsolatedSubscriber.LOG);
   }
 
   private synchronized Mono<T> join() {
@@ -31,18 +34,21 @@ final class SharedOutcome<T> {
     }
     Sinks.Empty<Void> own = Sinks.unsafe().empty();
     waiting.add(own);
-    return own.asMono().doOnCancel(() -> leave(own)).then(mono());
+    return own.asMono().doOnCancel(() -> leave(own)).then(Mono.defer(this::join));
   }
 
   private synchronized void leave(Sinks.Empty<Void> own) {
     waiting.remove(own);
   }
 
-  /** Signals the waiting subscribers on this thread, in their order, and all later ones. */
-  void close(Mono<T> last) {
+  /**
+   * Signals the waiting subscribers on this thread, in their order, and all later ones. Only the
+   * first call counts.
+   */
+  public void close(Mono<T> last) {
     List<Sinks.Empty<Void>> present;
     synchronized (this) {
-      outcome = last;
+      outcome = outcome == null ? last : outcome;
       present = List.copyOf(waiting);
       waiting.clear();
     }
