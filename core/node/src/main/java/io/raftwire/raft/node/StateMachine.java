@@ -122,7 +122,7 @@ public interface StateMachine<C, R extends @Nullable Object> {
 
     /**
      * Creates a file, or a directory with any files and subdirectories, at a path that does not
-     * exist yet. The node adds checksums and calls fsync. Use the path through {@link
+     * exist yet. The node adds checksums and calls fsync, for a large file also while it grows. Use the path through {@link
      * java.nio.file.Files}: in a simulation it is not on the default file system.
      *
      * <p>A member is not sent a file whose whole content, under any name, is in the last snapshot

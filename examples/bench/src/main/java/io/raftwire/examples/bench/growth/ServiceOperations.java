@@ -46,8 +46,9 @@ final class ServiceOperations<S extends Service> {
         row("cancelled-queries", "queries", 23_000, 3, cancelled(member -> member::query)),
         row("shared-command", "subscribers", 11_000, 3, cancelled(this::oneCommand)),
         row("statuses", "subscribers", 7_000, 1, subscribers(Service::statuses)),
-        row("learners", "members", 23, 1, this::learners),
-        row("member-churn", "members", 70, 1, this::churn),
+        // A node checks the progress of a change once per heartbeat interval, so each is slow.
+        row("learners", "members", 5, 1, this::learners),
+        row("member-churn", "members", 7, 1, this::churn),
         row("replay", "commands", 43_000, 1, this::replay),
         bySnapshotSize("snapshot-take", this::takeSnapshot),
         bySnapshotSize("snapshot-send", this::sendSnapshot),
