@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class Writeback {
 
   // A small cloud volume, at 125 MiB/s, writes this well within an election timeout.
-  private static final int SYNC_BYTES = 32 << 20;
+  private static final int SYNC_BYTES = Integer.getInteger("wb", 32) << 20;
 
   // A fast writer needs about this long for SYNC_BYTES.
   private static final long POLL_NANOS = MILLISECONDS.toNanos(10);
@@ -72,6 +72,16 @@ public final class Writeback {
     file.force(true);
   }
 
+  /**
+   * Prepares an incomplete file for its close. If an fsync has failed, this empties the file, so
+   * that no later transfer continues it.
+   */
+  public void abandon(FileChannel file) throws IOException {
+    if (running.join() != null) {
+      file.truncate(0);
+    }
+  }
+
   /** Writes files by other means, such as the application's code. */
   public interface Writer<E extends Exception> {
     void write() throws E;
@@ -107,6 +117,9 @@ public final class Writeback {
       List<Path> grown = grownFiles(root, syncedBytes);
       pauseNanos = POLL_NANOS + PAUSE_PER_LISTING * (System.nanoTime() - start);
       for (Path path : grown) {
+        if (done.getCount() == 0) {
+          return;
+        }
         try (FileChannel file = FileChannel.open(path, WRITE)) {
           file.force(false);
         } catch (FileSystemException e) {

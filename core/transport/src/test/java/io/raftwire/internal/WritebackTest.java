@@ -4,9 +4,11 @@ package io.raftwire.internal;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -31,6 +33,10 @@ class WritebackTest {
       assertThatThrownBy(() -> writeback.force(healthy))
           .isInstanceOf(IOException.class)
           .hasCauseInstanceOf(ClosedChannelException.class);
+
+      healthy.write(ByteBuffer.allocate(100));
+      writeback.abandon(healthy);
+      assertThat(path).isEmptyFile();
     }
   }
 }

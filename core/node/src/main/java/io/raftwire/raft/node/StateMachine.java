@@ -122,8 +122,9 @@ public interface StateMachine<C, R extends @Nullable Object> {
 
     /**
      * Creates a file, or a directory with any files and subdirectories, at a path that does not
-     * exist yet. The node adds checksums and calls fsync, for a large file also while it grows. Use the path through {@link
-     * java.nio.file.Files}: in a simulation it is not on the default file system.
+     * exist yet. The node adds checksums and calls fsync, for a large file also while it grows. Use
+     * the path through {@link java.nio.file.Files}: in a simulation it is not on the default file
+     * system.
      *
      * <p>A member is not sent a file whose whole content, under any name, is in the last snapshot
      * that it has written or received. So a large state should be many files that rarely change.

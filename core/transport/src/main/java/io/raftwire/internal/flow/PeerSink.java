@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.reactivestreams.Subscription;
@@ -57,6 +58,7 @@ public final class PeerSink<T> {
   private final MemberId peer;
   private final Turns turns;
   private final Function<T, MessageType> type;
+  private final @Nullable ToLongFunction<T> group;
   private final Set<Sender> senders = ConcurrentHashMap.newKeySet();
   private final WaitingSenders waiting = new WaitingSenders();
   private final SharedOutcome<Void> closing = new SharedOutcome<>();
@@ -69,6 +71,20 @@ public final class PeerSink<T> {
    * @param type names a refused message in the error
    */
   public PeerSink(MemberId peer, Turns turns, Function<T, MessageType> type) {
+    this(peer, turns, type, null);
+  }
+
+  /**
+   * Creates the sink of a host, at which the waiting senders of different groups take turns.
+   *
+   * @param group null for a peer with one group. Otherwise, no message may change its lane.
+   */
+  public PeerSink(
+      MemberId peer,
+      Turns turns,
+      Function<T, MessageType> type,
+      @Nullable ToLongFunction<T> group) {
+    this.group = group;
     this.peer = peer;
     this.turns = turns.withMaxThreads(MAX_THREADS);
     this.type = type;
@@ -317,7 +333,11 @@ public final class PeerSink<T> {
         return false;
       }
       place =
-          waiting.add(type.apply(message), () -> lane.apply(message), () -> drain(turns::resume));
+          waiting.add(
+              group == null ? type.apply(message) : lane.apply(message),
+              group == null ? 0 : group.applyAsLong(message),
+              () -> lane.apply(message),
+              () -> drain(turns::resume));
       return enqueueNext(); // A signal may have come before this sender was in the list.
     }
 

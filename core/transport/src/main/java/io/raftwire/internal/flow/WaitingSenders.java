@@ -2,56 +2,62 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.internal.flow;
 
-import io.raftwire.raftpb.MessageType;
+import static java.util.Objects.requireNonNull;
+
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * The senders that wait for the lanes of one peer, in the order in which they began to wait. Only
- * the first of each lane is resumed, or small messages would starve a large one. Thread-safe. No
- * sender is resumed with the lock held.
+ * The senders that wait for the lanes of one peer. Only the first of each lane is resumed, or small
+ * messages would starve a large one. The senders of one group keep the order in which they began to
+ * wait, and the groups of a lane take turns. So a signal costs the same for any number of senders
+ * and groups. Thread-safe. No sender is resumed with the lock held.
  */
 final class WaitingSenders {
 
   private static final Comparator<Place> ORDER = Comparator.comparingLong(place -> place.ticket);
 
   // Guarded by this. No value is empty. The messages of one type change their lane together, so the
-  // first of each set stands for all.
-  private final Map<Object, Map<MessageType, NavigableSet<Place>>> lanes = new LinkedHashMap<>();
+  // first of each line stands for all.
+  private final Map<Object, Map<Object, Line>> lanes = new LinkedHashMap<>();
   private long tickets;
   // Spares each signal the lock while no sender waits.
   private volatile boolean empty = true;
 
   /**
-   * Adds a sender after all others.
+   * Adds a sender after the others of its group.
    *
+   * @param type is equal for messages that change their lane together
    * @param currentLane identifies the lane of its message. It is called with the lock held.
    */
-  synchronized Place add(MessageType type, Supplier<Object> currentLane, Runnable resume) {
+  synchronized Place add(Object type, long group, Supplier<Object> currentLane, Runnable resume) {
     // This comes first, or the signal for a change of the lane could pass unnoticed.
     empty = false;
-    Place place = new Place(type, currentLane, resume);
+    Place place = new Place(type, group, currentLane, resume);
     link(place);
     return place;
   }
 
-  /** Removes a sender. If it was the first of its lane, resumes the next one. */
+  /** Removes a sender. If that makes another one the first of its lane, resumes that one. */
   void remove(Place place) {
     Place next;
     synchronized (this) {
+      Place before = first(place.lane);
       unlink(place);
       empty = lanes.isEmpty();
-      next = lanes.containsKey(place.lane) ? first(place.lane) : null;
+      next = lanes.containsKey(place.lane) ? first(place.lane) : before;
+      if (next.equals(before)) {
+        return;
+      }
     }
-    if (next != null && next.ticket > place.ticket) {
-      next.resume.run();
-    }
+    next.resume.run();
   }
 
   /** Resumes the first sender of each lane. */
@@ -64,8 +70,8 @@ final class WaitingSenders {
       List<Place> moved =
           lanes.values().stream()
               .flatMap(types -> types.values().stream())
-              .filter(places -> !places.first().lane.equals(places.first().currentLane.get()))
-              .flatMap(NavigableSet::stream)
+              .filter(line -> !line.first().lane.equals(line.first().currentLane.get()))
+              .flatMap(Line::places)
               .toList();
       for (Place place : moved) {
         unlink(place);
@@ -78,35 +84,69 @@ final class WaitingSenders {
   }
 
   private Place first(Object lane) {
-    return types(lane).values().stream().map(NavigableSet::first).min(ORDER).orElseThrow();
+    return types(lane).values().stream().map(Line::first).min(ORDER).orElseThrow();
   }
 
   private void link(Place place) {
-    types(place.lane).computeIfAbsent(place.type, type -> new TreeSet<>(ORDER)).add(place);
+    types(place.lane).computeIfAbsent(place.type, type -> new Line()).add(place);
   }
 
   private void unlink(Place place) {
-    Map<MessageType, NavigableSet<Place>> types = types(place.lane);
-    types.values().removeIf(places -> places.remove(place) && places.isEmpty());
+    Map<Object, Line> types = types(place.lane);
+    types.computeIfPresent(place.type, (type, line) -> line.remove(place) ? line : null);
     if (types.isEmpty()) {
       lanes.remove(place.lane);
     }
   }
 
-  private Map<MessageType, NavigableSet<Place>> types(Object lane) {
+  private Map<Object, Line> types(Object lane) {
     return lanes.computeIfAbsent(lane, absent -> new HashMap<>());
+  }
+
+  /** The senders of one type in one lane. */
+  private static final class Line {
+    // In the order of their turns. No value is empty.
+    private final Map<Long, Set<Place>> groups = new LinkedHashMap<>();
+
+    Place first() {
+      return groups.values().iterator().next().iterator().next();
+    }
+
+    Stream<Place> places() {
+      return groups.values().stream().flatMap(Set::stream);
+    }
+
+    void add(Place place) {
+      groups.computeIfAbsent(place.group, group -> new LinkedHashSet<>()).add(place);
+    }
+
+    /** Returns whether any sender is left. The turn of a group is over if its first one leaves. */
+    boolean remove(Place place) {
+      boolean hadTurn = place.equals(first());
+      Set<Place> places = requireNonNull(groups.get(place.group));
+      places.remove(place);
+      if (hadTurn || places.isEmpty()) {
+        groups.remove(place.group);
+      }
+      if (!places.isEmpty()) {
+        groups.putIfAbsent(place.group, places);
+      }
+      return !groups.isEmpty();
+    }
   }
 
   /** The place of one sender. */
   final class Place {
     private final long ticket = tickets++;
-    private final MessageType type;
+    private final Object type;
+    private final long group;
     private final Supplier<Object> currentLane;
     private final Runnable resume;
     private Object lane; // The one in which it is listed.
 
-    private Place(MessageType type, Supplier<Object> currentLane, Runnable resume) {
+    private Place(Object type, long group, Supplier<Object> currentLane, Runnable resume) {
       this.type = type;
+      this.group = group;
       this.currentLane = currentLane;
       this.resume = resume;
       this.lane = currentLane.get();

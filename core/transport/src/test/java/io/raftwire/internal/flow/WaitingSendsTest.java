@@ -23,7 +23,9 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,15 +41,19 @@ class WaitingSendsTest {
   // The tasks that another thread would run.
   private final Queue<Runnable> later = new ArrayDeque<>();
   // A message is its number.
-  private final PeerSink<Integer> sink =
-      new PeerSink<>(
-          MemberId.of(2),
-          Turns.counted(later::add),
-          n -> n % 2 == 0 ? MessageType.MsgApp : MessageType.MsgProp);
+  private PeerSink<Integer> sink = sink(null);
   private final List<Integer> queued = new ArrayList<>();
   private IntPredicate fits = n -> false;
   private IntFunction<Object> lane = n -> "lane";
   private long calls;
+
+  private PeerSink<Integer> sink(@Nullable ToLongFunction<Integer> group) {
+    return new PeerSink<>(
+        MemberId.of(2),
+        Turns.counted(later::add),
+        n -> n % 2 == 0 ? MessageType.MsgApp : MessageType.MsgProp,
+        group);
+  }
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3, SENDS / 2})
@@ -79,6 +85,30 @@ class WaitingSendsTest {
 
     assertThat(queued).hasSize(SENDS).isSorted();
     assertLinearWork();
+  }
+
+  @Test
+  void theGroupsOfAHostShareALaneThatTakesOneMessageAtATime() {
+    sink = sink(n -> n);
+    sendAll(SENDS);
+
+    for (int round = 1; round <= SENDS; round++) {
+      int capacity = round;
+      open(n -> queued.size() < capacity);
+    }
+
+    assertThat(queued).hasSize(SENDS).isSorted();
+    assertLinearWork();
+  }
+
+  @Test
+  void aGroupDoesNotWaitForAllSendsOfAnother() {
+    sink = sink(n -> n < 100 ? 1 : 2);
+    sendAll(101);
+
+    open(n -> queued.size() < 4);
+
+    assertThat(queued).containsExactly(0, 100, 1, 2);
   }
 
   @Test

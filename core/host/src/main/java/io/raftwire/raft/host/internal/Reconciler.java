@@ -9,6 +9,7 @@ import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.RaftwireException;
 import io.raftwire.internal.LogLimiter;
+import io.raftwire.internal.SharedOutcome;
 import io.raftwire.raft.catalog.GroupHealth;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.RequestException;
@@ -54,7 +55,6 @@ import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 import reactor.util.retry.Retry;
 
@@ -100,7 +100,7 @@ final class Reconciler implements Ticker.Target {
   private final int replicas;
   private final Scheduler worker;
   private final LogLimiter warnings;
-  private final Sinks.Empty<Void> opened = Sinks.empty();
+  private final SharedOutcome<Void> opened = new SharedOutcome<>();
   private final Disposable.Swap catchingUp = Disposables.swap();
   private final Disposable.Composite subscriptions = Disposables.composite(catchingUp);
   private volatile @Nullable DefaultRaftNode<CatalogCommand, ByteString, Catalog> node;
@@ -170,7 +170,7 @@ final class Reconciler implements Ticker.Target {
   /** Lets operations and new hosts in, since the catalog knows all groups of a restored backup. */
   void open() {
     isOpen = true;
-    opened.tryEmitEmpty();
+    opened.close(Mono.empty());
   }
 
   boolean isOpen() {
@@ -220,7 +220,7 @@ final class Reconciler implements Ticker.Target {
     String problem =
         config + " does not vote in a cluster of hosts with a leader; its log says why";
     return Mono.firstWithSignal(
-            opened.asMono(),
+            opened.mono(),
             host.onTermination().onErrorComplete().then(Mono.error(host::notRunning)))
         .timeout(
             config.requestTimeout(),

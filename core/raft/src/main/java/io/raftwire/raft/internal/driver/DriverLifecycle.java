@@ -11,6 +11,7 @@ import io.raftwire.MemberRemovedException;
 import io.raftwire.Raft;
 import io.raftwire.RaftBinding;
 import io.raftwire.RaftTransport;
+import io.raftwire.internal.SharedOutcome;
 import io.raftwire.raft.RaftConfig;
 import io.raftwire.raft.RaftStatus;
 import io.raftwire.raft.driver.ClusterMembers;
@@ -42,7 +43,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
 
 /**
@@ -69,7 +69,7 @@ public final class DriverLifecycle {
   private final Stages stages;
   private final StatusFeed statuses;
   private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.NEW);
-  private final Sinks.Empty<Void> idle = Sinks.empty();
+  private final SharedOutcome<Void> idle = new SharedOutcome<>();
   // Once run has a subscriber, this completes when that has closed all parts.
   private final AtomicReference<@Nullable Mono<Void>> running = new AtomicReference<>();
 
@@ -144,21 +144,21 @@ public final class DriverLifecycle {
     ManagedStorage managed = settings.storage() instanceof ManagedStorage own ? own : null;
     Mono<Void> opened = managed == null ? Mono.empty() : managed.open();
     Mono<Void> released = managed == null ? Mono.empty() : managed.close();
-    Sinks.Empty<Void> finished = Sinks.empty();
+    SharedOutcome<Void> finished = new SharedOutcome<>();
     return Mono.usingWhen(
         Mono.fromCallable(
             () -> {
               // The cleanup of a second subscription would stop the member.
-              if (!running.compareAndSet(null, finished.asMono())) {
+              if (!running.compareAndSet(null, finished.mono())) {
                 throw new IllegalStateException("run allows only one subscriber");
               }
               return this;
             }),
         unused -> opened.then(bound.start()).onErrorStop().doOnError(this::fail).then(pipeline),
         unused ->
-            Flux.concatDelayError(stop(), idle.asMono(), bound.stop(), released)
+            Flux.concatDelayError(stop(), idle.mono(), bound.stop(), released)
                 .onErrorStop()
-                .doOnTerminate(finished::tryEmitEmpty));
+                .doOnTerminate(() -> finished.close(Mono.empty())));
   }
 
   /** Starts the ticks, and creates the algorithm if that has waited for the storage. Idempotent. */
@@ -196,7 +196,7 @@ public final class DriverLifecycle {
    * all parts.
    */
   public Mono<Void> closed() {
-    return Mono.defer(() -> requireNonNullElse(running.get(), idle.asMono()))
+    return Mono.defer(() -> requireNonNullElse(running.get(), idle.mono()))
         .publishOn(Schedulers.fromExecutor(threads.workers));
   }
 
@@ -311,7 +311,7 @@ public final class DriverLifecycle {
     }
     if (stopped != null && !isWaitingForStage()) {
       stages.close(stopped.getCause());
-      threads.workers.execute(idle::tryEmitEmpty);
+      threads.workers.execute(() -> idle.close(Mono.empty()));
     }
   }
 

@@ -35,6 +35,7 @@ final class NodeOperations {
         NODE.row("applied-from", "subscribers", 7_000, 1, NodeOperations::appliedFrom),
         NODE.row("termination", "subscribers", 7_000, 1, NodeOperations::termination),
         NODE.row("cluster-status", "requests", 7_000, 1, NodeOperations::clusterStatus),
+        NODE.row("snapshot-requests", "requests", 7_000, 1, NodeOperations::snapshotRequests),
         NODE.bySnapshotFiles("files-take", NODE::takeSnapshot),
         NODE.bySnapshotFiles("files-send", NODE::sendSnapshot),
         NODE.bySnapshotFiles("files-restore", NODE::restoreSnapshot),
@@ -78,6 +79,13 @@ final class NodeOperations {
   private static void clusterStatus(Deployment<NodeService> cluster, int size, Trial trial)
       throws Exception {
     follow(cluster.leader().node()::clusterStatus, 1, Mono.empty(), 0, size, trial);
+  }
+
+  private static void snapshotRequests(Deployment<NodeService> cluster, int size, Trial trial)
+      throws Exception {
+    NodeService leader = cluster.leader();
+    leader.propose().block();
+    follow(leader.node()::snapshot, 1, Mono.empty(), 0, size, trial);
   }
 
   private static ServiceOperations.Scenario<NodeService> backup(IntFunction<Padding> padding) {

@@ -17,6 +17,9 @@ import io.raftwire.RaftTransport;
 import io.raftwire.UnknownPeerException;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.metrics.MicrometerRecorder;
+import io.raftwire.multiplex.GroupMessage;
+import io.raftwire.multiplex.HostPeer;
+import io.raftwire.multiplex.MultiplexTransport;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
@@ -46,6 +49,7 @@ final class TransportOperations {
           new Operation("sends-arrive", "sends", 5_000, TransportOperations::sendsArrive),
           new Operation("sends-cancelled", "sends", 15_000, TransportOperations::sendsCancelled),
           new Operation("sends-fail", "sends", 8_000, TransportOperations::sendsFail),
+          new Operation("sends-to-host", "groups", 1_100, TransportOperations::sendsToHost),
           new Operation("peers", "peers", 20, TransportOperations::peers),
           new Operation("peers-scrape", "peers", 40, TransportOperations::scrape),
           new Operation("event-subscribers", "subscribers", 3_000, TransportOperations::events),
@@ -122,6 +126,25 @@ final class TransportOperations {
             sender.removePeer(peer.id());
             await(failed, "failures");
           });
+    }
+  }
+
+  /** The groups of a host send more at once than its budget holds. */
+  private static void sendsToHost(int size, Trial trial) throws Exception {
+    MultiplexTransport sender = Transports.startHost(1);
+    MultiplexTransport receiver = Transports.startHost(2);
+    try {
+      CountDownLatch arrived = new CountDownLatch(size);
+      receiver.inbound().subscribe(frame -> frame.messages().forEach(one -> arrived.countDown()));
+      HostPeer peer = sender.addPeer(MemberId.of(2), receiver.advertisedUrls().orElseThrow());
+      receiver.addPeer(MemberId.of(1), sender.advertisedUrls().orElseThrow());
+      Deployment.await("the link", peer::isConnected);
+      Message large = message(MessageType.MsgApp, 64 << 10).toBuilder().setFrom(1).setTo(2).build();
+      subscribe(size, trial, n -> peer.send(Mono.just(new GroupMessage(n, 1, large))).subscribe());
+      trial.time(() -> await(arrived, "messages"));
+      trial.measureHeap();
+    } finally {
+      Mono.when(sender.stop(), receiver.stop()).block();
     }
   }
 

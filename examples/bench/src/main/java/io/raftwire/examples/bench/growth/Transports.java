@@ -7,8 +7,11 @@ import io.raftwire.MemberId;
 import io.raftwire.Peer;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
+import io.raftwire.TransportRecorder;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.http.multiplex.HttpMultiplexTransport;
+import io.raftwire.multiplex.MultiplexTransport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -38,6 +41,25 @@ final class Transports implements AutoCloseable {
     RaftHttpTransport transport = RaftHttpTransport.create(settings.apply(config).build());
     all.add(transport);
     return transport;
+  }
+
+  /** Starts the transport of a host, which may queue 32 MiB. The caller stops it. */
+  static MultiplexTransport startHost(long id) {
+    MultiplexTransport host =
+        HttpMultiplexTransport.create(
+            new MultiplexTransport.Context(
+                MemberId.of(id),
+                PeerUrls.of("http://127.0.0.1:0"),
+                TransportRecorder.noop(),
+                1 << 20,
+                32 << 20,
+                4,
+                null,
+                null,
+                (from, snapshot, body) -> Mono.empty(),
+                ""));
+    host.start().block();
+    return host;
   }
 
   /** Adds a peer in one direction. It stays inactive until the other transport does the same. */

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.jar.JarFile;
 import java.util.stream.Stream;
 
 /** A benchmark's temporary directory, ports and processes. Also cleans up after Ctrl-C. */
@@ -50,6 +51,12 @@ public final class Workspace implements AutoCloseable {
     if (!Files.isRegularFile(Path.of(jar))) {
       throw new IOException(
           "-Dbaseline: \"" + jar + "\" (expected: the raftwire-bench.jar of another build)");
+    }
+    try (JarFile classes = new JarFile(jar)) {
+      if (classes.getEntry(Deployment.class.getName().replace('.', '/') + ".class") == null) {
+        throw new IOException(
+            "-Dbaseline: " + jar + " (expected: a build that benchmarks with a secret)");
+      }
     }
     return Path.of(jar).toAbsolutePath().toString();
   }

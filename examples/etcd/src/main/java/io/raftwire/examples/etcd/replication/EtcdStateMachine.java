@@ -13,6 +13,7 @@ import io.raftwire.examples.etcd.store.bolt.BoltDump;
 import io.raftwire.examples.etcd.store.bolt.SnapshotDigest;
 import io.raftwire.examples.etcd.store.membership.ConfState;
 import io.raftwire.examples.etcd.store.membership.MemberChange;
+import io.raftwire.internal.Writeback;
 import io.raftwire.raft.ConfChanges;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.DurableStateMachine;
@@ -227,7 +228,7 @@ public final class EtcdStateMachine
    */
   public void write(Path file) throws IOException {
     try (Backend.View view = view()) {
-      dump(view, file);
+      Writeback.during(file, () -> dump(view, file));
     }
   }
 

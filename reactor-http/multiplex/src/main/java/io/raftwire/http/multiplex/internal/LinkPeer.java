@@ -32,8 +32,6 @@ final class LinkPeer implements HostPeer {
     boolean isUp();
   }
 
-  private record QueueId(long group, PeerChannel channel) {}
-
   private final MemberId id;
   private final PeerSink<GroupMessage> sink;
   private final Runnable signal;
@@ -50,7 +48,8 @@ final class LinkPeer implements HostPeer {
   LinkPeer(MemberId id, @Nullable Link link) {
     this.id = id;
     this.link = link;
-    this.sink = new PeerSink<>(id, Turns.TIMED, record -> record.message().getType());
+    this.sink =
+        new PeerSink<>(id, Turns.TIMED, record -> record.message().getType(), GroupMessage::group);
     this.signal = sink::signal;
   }
 
@@ -94,10 +93,7 @@ final class LinkPeer implements HostPeer {
 
   @Override
   public Mono<Void> send(Publisher<GroupMessage> messages) {
-    return sink.send(
-        messages,
-        this::enqueueOrAwait,
-        record -> new QueueId(record.group(), channel(record.message())));
+    return sink.send(messages, this::enqueueOrAwait, record -> channel(record.message()));
   }
 
   private SendOutcome enqueueOrAwait(GroupMessage record) {

@@ -183,7 +183,10 @@ public final class RemoteMember implements Callers.KnownCaller {
       return noStreamsNanos - openedNanos > config.linkTimeout().toNanos();
     }
     long now = System.nanoTime();
-    return Math.min(now - openedNanos, now - etcdProbeNanos) > ETCD_PROBE_TIMEOUT.toNanos()
+    long timeout = ETCD_PROBE_TIMEOUT.toNanos();
+    // A peer that opens a stream long after its last probe can reach the port, and just lacks them.
+    return openedNanos - etcdProbeNanos < timeout
+        && Math.min(now - openedNanos, now - etcdProbeNanos) > timeout
         && !isSilentFor(config.linkTimeout());
   }
 

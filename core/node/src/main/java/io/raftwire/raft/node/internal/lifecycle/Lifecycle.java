@@ -52,7 +52,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 
 /**
  * Opens a node's parts in order, and closes them in reverse: after a stop, a failed start or a
@@ -82,8 +81,8 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
   // The first fatal error during a clean shutdown.
   private final AtomicReference<@Nullable Throwable> lateFailure = new AtomicReference<>();
   private final SharedOutcome<Termination> terminating = new SharedOutcome<>();
-  private final Sinks.Empty<Void> opened = Sinks.empty();
-  private final Sinks.Empty<Void> started = Sinks.empty();
+  private final SharedOutcome<Void> opened = new SharedOutcome<>();
+  private final SharedOutcome<Void> started = new SharedOutcome<>();
   private final SharedOutcome<Void> terminated = new SharedOutcome<>();
 
   private volatile @Nullable SnapshotDirectory snapshots;
@@ -155,11 +154,11 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
           if (begun.compareAndSet(false, true)) {
             Blocking.call(applyPool, () -> new Startup(created))
                 .flatMap(Startup::run)
-                .doFinally(signal -> opened.tryEmitEmpty())
+                .doFinally(signal -> opened.close(Mono.empty()))
                 .subscribe(null, this::fail, this::onStarted);
           }
           // The stop of a host waits for the starts of its groups.
-          return toStopper(started.asMono());
+          return toStopper(started.mono());
         });
   }
 
@@ -167,7 +166,7 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
   Mono<Void> found() {
     Mono<Void> connected =
         Mono.defer(
-            () -> Objects.requireNonNull(identity).isAdmitted() ? opened.asMono() : Mono.empty());
+            () -> Objects.requireNonNull(identity).isAdmitted() ? opened.mono() : Mono.empty());
     return toCaller(foundCluster().then(connected));
   }
 
@@ -225,7 +224,7 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
   private void onStarted() {
     if (termination.get() == null && !running) {
       running = true;
-      started.tryEmitEmpty();
+      started.close(Mono.empty());
     }
   }
 
@@ -506,10 +505,10 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
     applier.watches().close(why.toException(false));
     terminating.close(Mono.just(why));
     if (begun.compareAndSet(false, true)) {
-      opened.tryEmitEmpty();
+      opened.close(Mono.empty());
     }
     Flux.concatDelayError(
-            opened.asMono(),
+            opened.mono(),
             raft.close(why),
             // A state machine that hangs delays the release, while the group lacks this voter.
             Mono.<Void>fromRunnable(this::reportStop),
@@ -547,7 +546,7 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
     }
     Throwable first = why.cause() != null ? why.cause() : lateFailure.get();
     Throwable cause = first == null && closeFailure != null ? explain(closeFailure) : first;
-    started.tryEmitError(cause != null ? cause : Termination.STOPPED.toException(false));
+    started.close(Mono.error(cause != null ? cause : Termination.STOPPED.toException(false)));
     terminated.close(cause == null ? Mono.empty() : Mono.error(cause));
   }
 }

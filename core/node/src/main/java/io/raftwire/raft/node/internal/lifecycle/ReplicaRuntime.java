@@ -124,7 +124,7 @@ public final class ReplicaRuntime implements Service {
   private final AtomicReference<@Nullable Termination> termination = new AtomicReference<>();
   private final AtomicReference<@Nullable Termination> aborted = new AtomicReference<>();
   private final Sinks.Empty<Void> opened = Sinks.empty();
-  private final Sinks.Empty<Void> started = Sinks.empty();
+  private final SharedOutcome<Void> started = new SharedOutcome<>();
   private final SharedOutcome<Void> terminating = new SharedOutcome<>();
   private final SharedOutcome<Void> terminated = new SharedOutcome<>();
 
@@ -385,7 +385,7 @@ public final class ReplicaRuntime implements Service {
                 .subscribe(null, this::fail, this::onStarted);
           }
           return IsolatedSubscriber.protect(
-              started.asMono().publishOn(results), config.environment());
+              started.mono().publishOn(results), config.environment());
         });
   }
 
@@ -410,7 +410,7 @@ public final class ReplicaRuntime implements Service {
       logTicks.update(Disposables.composite(tick(log::tick), tick(shared.clocks()::tick)));
       log.keepBallast()
           .filter(written -> !running.isStopping())
-          .subscribe(written -> started.tryEmitEmpty());
+          .subscribe(written -> started.close(Mono.empty()));
     }
   }
 
@@ -532,7 +532,7 @@ public final class ReplicaRuntime implements Service {
       logger.warn("{}: unclean shutdown: {}", config, closeFailure.toString());
     }
     Throwable cause = cause(closeFailure);
-    started.tryEmitError(cause != null ? cause : notRunning());
+    started.close(Mono.error(cause != null ? cause : notRunning()));
     config.environment().release();
     terminated.close(cause == null ? Mono.empty() : Mono.error(cause));
   }

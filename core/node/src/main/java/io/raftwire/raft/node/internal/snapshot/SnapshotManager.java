@@ -35,8 +35,9 @@ import io.raftwire.raftpb.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -93,7 +94,12 @@ public final class SnapshotManager {
   private final long storedIndex;
   // A member that received this entry would fail at it, so it is compacted as soon as possible.
   private final long skippedIndex;
-  private final List<Wanted> wanted = new ArrayList<>();
+  // In the order in which they can be served, so that a call looks only at the first.
+  private final Queue<Wanted> wanted =
+      new PriorityQueue<>(
+          1,
+          Comparator.comparingLong(Wanted::index)
+              .thenComparing((one, other) -> Long.signum(one.since() - other.since())));
   private final ArrayDeque<Long> installing = new ArrayDeque<>(1);
   private Permits.@Nullable Permit takePermit;
   private boolean inProgress;
@@ -384,27 +390,27 @@ public final class SnapshotManager {
   private void serveFromLatest() {
     boolean hasData = directory.hasData(latestIndex());
     boolean empty = Math.max(storedIndex, state.dispatchedIndex) == 0;
-    wanted.removeIf(
-        one -> {
-          if (hasData && one.index() <= latestIndex()) {
-            users++;
-            one.request()
-                .complete(
-                    new SnapshotInfo(
-                        latestIndex(),
-                        latest.getMetadata().getTerm(),
-                        directory.data(latestIndex())));
-          } else if (empty
-              && node.now() - one.since() >= node.settings().requestTimeout().toNanos()) {
-            // Writing may take any time, but the first entry depends on others and may never come.
-            one.request()
-                .fail(
-                    RequestException.Reason.TIMEOUT,
-                    "this member has no committed entry to take a snapshot of",
-                    null);
-          }
-          return one.request().isDone();
-        });
+    for (Wanted one; (one = wanted.peek()) != null; wanted.remove()) {
+      if (one.request().isDone()) {
+        continue;
+      }
+      if (hasData && one.index() <= latestIndex()) {
+        users++;
+        one.request()
+            .complete(
+                new SnapshotInfo(
+                    latestIndex(), latest.getMetadata().getTerm(), directory.data(latestIndex())));
+      } else if (empty && node.now() - one.since() >= node.settings().requestTimeout().toNanos()) {
+        // Writing may take any time, but the first entry depends on others and may never come.
+        one.request()
+            .fail(
+                RequestException.Reason.TIMEOUT,
+                "this member has no committed entry to take a snapshot of",
+                null);
+      } else {
+        return;
+      }
+    }
   }
 
   private void take(boolean withData, Permits.Permit permit) {

@@ -225,15 +225,15 @@ final class SnapshotExtractor implements Closeable {
 
   /** Closes an item that has all its bytes, and returns the next one. */
   private Manifest.@Nullable Item complete(Manifest.Item done) throws IOException {
-    try (FileChannel written = file) {
-      file = null;
-      if (written != null) {
-        // The manifest contains its own checksum, and a resumed file is verified at the end.
-        if ((raw || items != null) && inventory.omitted(done) == 0) {
-          done.check(root, crc);
-        }
-        writeback.force(written);
+    FileChannel written = file;
+    if (written != null) {
+      // The manifest contains its own checksum, and a resumed file is verified at the end.
+      if ((raw || items != null) && inventory.omitted(done) == 0) {
+        done.check(root, crc);
       }
+      writeback.force(written);
+      file = null;
+      written.close();
     }
     if (raw) {
       return done.equals(RAW_HEADER) ? new Manifest.Item(Manifest.DATA, Long.MAX_VALUE, 0) : null;
@@ -256,6 +256,9 @@ final class SnapshotExtractor implements Closeable {
         reader) {
       file = null;
       items = null;
+      if (open != null) {
+        writeback.abandon(open);
+      }
     }
   }
 }
