@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Writeback {
 
-  // A small cloud volume, at 125 MiB/s, writes this well within an election timeout.
-  private static final int SYNC_BYTES = Integer.getInteger("wb", 32) << 20;
+  // A small cloud volume, at 125 MiB/s, writes this within a heartbeat interval.
+  private static final int SYNC_BYTES = 8 << 20;
 
   // A fast writer needs about this long for SYNC_BYTES.
   private static final long POLL_NANOS = MILLISECONDS.toNanos(10);
@@ -40,7 +40,8 @@ public final class Writeback {
   private static final int PAUSE_PER_LISTING = 10;
 
   private final Executor executor;
-  private CompletableFuture<@Nullable Exception> running = CompletableFuture.completedFuture(null);
+  private CompletableFuture<@Nullable IOException> running =
+      CompletableFuture.completedFuture(null);
   private long unsyncedBytes;
 
   /** Creates the writeback for files that are written one after the other, at or below a path. */
@@ -69,7 +70,8 @@ public final class Writeback {
    */
   public void force(FileChannel file) throws IOException {
     await();
-    file.force(true);
+    running = CompletableFuture.completedFuture(attempt(() -> file.force(true)));
+    await();
   }
 
   /**
@@ -109,10 +111,10 @@ public final class Writeback {
     writeback.await();
   }
 
-  private static void syncUntil(CountDownLatch done, Path root) throws Exception {
+  private static void syncUntil(CountDownLatch done, Path root) throws IOException {
     Map<Path, Long> syncedBytes = new HashMap<>();
     long pauseNanos = POLL_NANOS;
-    while (!done.await(pauseNanos, NANOSECONDS)) {
+    while (!isDoneWithin(done, pauseNanos)) {
       long start = System.nanoTime();
       List<Path> grown = grownFiles(root, syncedBytes);
       pauseNanos = POLL_NANOS + PAUSE_PER_LISTING * (System.nanoTime() - start);
@@ -126,6 +128,15 @@ public final class Writeback {
           // Only open throws this: the file is gone, read-only, or locked by its writer.
         }
       }
+    }
+  }
+
+  private static boolean isDoneWithin(CountDownLatch done, long nanos) {
+    try {
+      return done.await(nanos, NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return true; // The caller's own fsync remains.
     }
   }
 
@@ -153,24 +164,23 @@ public final class Writeback {
     return path.getFileSystem().equals(FileSystems.getDefault());
   }
 
-  private void start(Writer<?> task) {
-    running =
-        CompletableFuture.supplyAsync(
-            () -> {
-              try {
-                task.write();
-                return null;
-              } catch (Exception e) {
-                return e;
-              }
-            },
-            executor);
+  private void start(Writer<IOException> task) {
+    running = CompletableFuture.supplyAsync(() -> attempt(task), executor);
+  }
+
+  private static @Nullable IOException attempt(Writer<IOException> task) {
+    try {
+      task.write();
+      return null;
+    } catch (IOException e) {
+      return e;
+    }
   }
 
   private void await() throws IOException {
-    Exception failure = running.join();
+    IOException failure = running.join();
     if (failure != null) {
-      throw new IOException("cannot fsync: " + failure, failure);
+      throw failure;
     }
     unsyncedBytes = 0;
   }

@@ -29,10 +29,8 @@ class WritebackTest {
 
     try (FileChannel healthy = FileChannel.open(path, WRITE)) {
       assertThatThrownBy(() -> writeback.written(healthy, 1 << 30))
-          .hasCauseInstanceOf(ClosedChannelException.class);
-      assertThatThrownBy(() -> writeback.force(healthy))
-          .isInstanceOf(IOException.class)
-          .hasCauseInstanceOf(ClosedChannelException.class);
+          .isInstanceOf(ClosedChannelException.class);
+      assertThatThrownBy(() -> writeback.force(healthy)).isInstanceOf(ClosedChannelException.class);
 
       healthy.write(ByteBuffer.allocate(100));
       writeback.abandon(healthy);

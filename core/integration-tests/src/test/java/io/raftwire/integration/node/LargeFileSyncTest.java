@@ -35,7 +35,7 @@ import reactor.core.publisher.Mono;
 class LargeFileSyncTest {
 
   private static final Duration WAIT = Duration.ofSeconds(60);
-  private static final int LARGE_BYTES = 33 << 20;
+  private static final int LARGE_BYTES = 9 << 20;
 
   @TempDir Path root;
 

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -60,7 +61,10 @@ final class WaitingSenders {
     next.resume.run();
   }
 
-  /** Resumes the first sender of each lane. */
+  /**
+   * Resumes the first sender of each lane, and that of one further group. A group may be refused
+   * for its own limit, which must not hold up the others.
+   */
   void resumeEachLane() {
     if (empty) {
       return;
@@ -68,8 +72,7 @@ final class WaitingSenders {
     List<Place> firsts;
     synchronized (this) {
       List<Place> moved =
-          lanes.values().stream()
-              .flatMap(types -> types.values().stream())
+          lines()
               .filter(line -> !line.first().lane.equals(line.first().currentLane.get()))
               .flatMap(Line::places)
               .toList();
@@ -78,9 +81,17 @@ final class WaitingSenders {
         place.lane = place.currentLane.get();
         link(place);
       }
-      firsts = lanes.keySet().stream().map(this::first).sorted(ORDER).toList();
+      firsts =
+          Stream.concat(
+                  lanes.keySet().stream().map(this::first).sorted(ORDER),
+                  lines().flatMap(line -> line.nextOther().stream()))
+              .toList();
     }
     firsts.forEach(place -> place.resume.run());
+  }
+
+  private Stream<Line> lines() {
+    return lanes.values().stream().flatMap(types -> types.values().stream());
   }
 
   private Place first(Object lane) {
@@ -110,6 +121,19 @@ final class WaitingSenders {
 
     Place first() {
       return groups.values().iterator().next().iterator().next();
+    }
+
+    /** Returns the first sender of the second group, which then goes to the end. */
+    Optional<Place> nextOther() {
+      return groups.keySet().stream()
+          .skip(1)
+          .findFirst()
+          .map(
+              group -> {
+                Set<Place> places = requireNonNull(groups.remove(group));
+                groups.put(group, places);
+                return places.iterator().next();
+              });
     }
 
     Stream<Place> places() {

@@ -97,8 +97,19 @@ class WaitingSendsTest {
       open(n -> queued.size() < capacity);
     }
 
-    assertThat(queued).hasSize(SENDS).isSorted();
+    assertThat(queued).hasSize(SENDS);
     assertLinearWork();
+  }
+
+  @Test
+  void aGroupThatStaysRefusedHoldsUpNoOther() {
+    sink = sink(n -> n);
+    sendAll(3);
+
+    open(n -> n > 0);
+    open(n -> n > 0);
+
+    assertThat(queued).containsExactly(1, 2);
   }
 
   @Test
