@@ -36,7 +36,7 @@
   <properties>
     <!-- ArgumentsTest compares error messages with the names of parameters. -->
     <maven.compiler.parameters>true</maven.compiler.parameters>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
 
@@ -55,45 +55,42 @@
     <protobuf.version>3.25.8</protobuf.version>
     <micrometer.version>1.15.12</micrometer.version>
     <protoc.version>3.25.8</protoc.version>
-    <reactor-bom.newest>2026.0.0</reactor-bom.newest>
-    <netty.newest>4.2.21.Final</netty.newest>
-    <protobuf.newest>4.36.2</protobuf.newest>
-    <micrometer.newest>1.18.0</micrometer.newest>
+    <reactor-bom.newest>2026.0.1</reactor-bom.newest>
+    <netty.newest>4.2.22.Final</netty.newest>
+    <protobuf.newest>4.37.1</protobuf.newest>
+    <micrometer.newest>1.18.1</micrometer.newest>
 
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.22.4</jackson.version>
-    <jackson3.version>3.1.8</jackson3.version>
-    <logback.version>1.6.6</logback.version>
-    <sqlite-jdbc.version>3.54.1.0</sqlite-jdbc.version>
+    <jackson.version>2.23.1</jackson.version>
+    <jackson3.version>3.3.1</jackson3.version>
+    <logback.version>1.6.10</logback.version>
+    <sqlite-jdbc.version>3.55.0.0</sqlite-jdbc.version>
     <bcrypt.version>0.10.2</bcrypt.version>
-    <nimbus.version>10.10</nimbus.version>
-    <bouncycastle.version>1.84</bouncycastle.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
+    <nimbus.version>10.11.2</nimbus.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <!-- Also in PageContent.java. -->
     <uplot.version>1.6.30</uplot.version>
     <picocli.version>4.7.7</picocli.version>
 
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <blockhound.version>1.0.17.RELEASE</blockhound.version>
-    <archunit.version>1.5.0</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <blockhound.version>1.0.19.RELEASE</blockhound.version>
+    <archunit.version>1.5.1</archunit.version>
     <reactive-streams.version>1.0.4</reactive-streams.version>
-    <testng.version>7.12.0</testng.version>
-    <testng-engine.version>1.1.0</testng-engine.version>
+    <testng.version>7.13.0</testng.version>
+    <testng-engine.version>1.1.1</testng-engine.version>
     <jmh.version>1.37</jmh.version>
-    <jetcd.version>0.8.6</jetcd.version>
-    <rocksdb.version>9.10.0</rocksdb.version>
-    <playwright.version>1.60.0</playwright.version>
+    <jetcd.version>0.8.7</jetcd.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <playwright.version>1.66.1</playwright.version>
 
-    <!-- The last ones that run on a JDK 17. This Error Prone also runs on 25; for the formatter see profile jdk21. -->
-    <errorprone.version>2.42.0</errorprone.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <!-- NullAway checks generics only on a JDK whose javac keeps type annotations, see profile jdk22. -->
-    <nullaway.jspecifyMode>false</nullaway.jspecifyMode>
+    <errorprone.version>2.54.0</errorprone.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
+    <nullaway.version>0.14.4</nullaway.version>
 
     <lint.exclusions />
     <!-- Error Prone needs minutes for the tests, so it checks them only in the profiles "new-tests" and
@@ -101,7 +98,7 @@
     <test.errorProne>-Werror</test.errorProne>
     <test.errorProne.plugin>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -Xep:UnnecessaryLambda:OFF -Xep:ArgumentSelectionDefectChecker:OFF -Xep:LoopOverCharArray:OFF -Xep:NullAway:OFF</test.errorProne.plugin>
 
-    <surefire.version>3.6.1</surefire.version>
+    <surefire.version>3.7.0</surefire.version>
 
     <skipTests>false</skipTests>
     <!-- CI has two builds. One tests the libraries, and the examples that need nothing else. -->
@@ -117,7 +114,6 @@
     <forkCount>2</forkCount>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <test.timeoutSeconds>1800</test.timeoutSeconds>
-    <test.jdkArgs />
     <!-- Modules that depend on BlockHound set test.agent to this. Its JUnit listener would also run in
          Maven's own JVM, which lists the tests for the forks. PrintWarnings silences the deprecated flag. -->
     <blockhound.agent>-XX:-PrintWarnings -XX:+AllowRedefinitionToAddDeleteMethods "-javaagent:${settings.localRepository}/io/projectreactor/tools/blockhound/${blockhound.version}/blockhound-${blockhound.version}.jar"</blockhound.agent>
@@ -127,7 +123,7 @@
     <test.leakRecords>0</test.leakRecords>
     <!-- The quick tests spend much of their time loading classes; the long ones verify the bytecode. -->
     <test.verification>-XX:-PrintWarnings -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verification>
-    <argLine>-XX:+IgnoreUnrecognizedVMOptions ${test.agent} ${test.jdkArgs} -Xms768m -Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${test.verification} -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${test.leakRecords}</argLine>
+    <argLine>-XX:+IgnoreUnrecognizedVMOptions ${test.agent} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xms768m -Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${test.verification} -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${test.leakRecords}</argLine>
   </properties>
 
   <dependencyManagement>
@@ -405,7 +401,7 @@
       <dependency>
         <groupId>io.micrometer</groupId>
         <artifactId>context-propagation</artifactId>
-        <version>1.1.4</version>
+        <version>1.2.1</version>
       </dependency>
       <dependency>
         <groupId>io.projectreactor.tools</groupId>
@@ -457,7 +453,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
@@ -473,7 +469,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.7.0</version>
+          <version>3.8.0</version>
           <executions>
             <execution>
               <id>enforce</id>
@@ -483,10 +479,10 @@
               <configuration>
                 <rules>
                   <requireMavenVersion>
-                    <version>[3.8,)</version>
+                    <version>[3.10,)</version>
                   </requireMavenVersion>
                   <requireJavaVersion>
-                    <version>[17,)</version>
+                    <version>[25,)</version>
                   </requireJavaVersion>
                   <requirePluginVersions />
                   <dependencyConvergence />
@@ -498,14 +494,14 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.3</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.2</version>
+          <version>5.1.14</version>
           <configuration>
-            <protocVersion>${protoc.version}</protocVersion>
+            <protoc>${protoc.version}</protoc>
           </configuration>
         </plugin>
         <plugin>
@@ -573,7 +569,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <googleJavaFormat>
@@ -647,7 +643,7 @@
                          InvalidBlockTag: it refuses @hidden; the Javadoc tool checks the tags.
                          UnnecessaryLambda: a named constant says more than what it replaces.
                          generated-sources: what protoc writes, which NullAway refuses. -->
-                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:FutureReturnValueIgnored:OFF -Xep:InvalidBlockTag:OFF -Xep:UnnecessaryLambda:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftwire -XepOpt:NullAway:UnannotatedSubPackages=io.raftwire.raftpb,io.raftwire.raft.node.internal.proto -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecifyMode}</arg>
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:FutureReturnValueIgnored:OFF -Xep:InvalidBlockTag:OFF -Xep:UnnecessaryLambda:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftwire -XepOpt:NullAway:UnannotatedSubPackages=io.raftwire.raftpb,io.raftwire.raft.node.internal.proto -XepOpt:NullAway:JSpecifyMode=true</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -711,7 +707,7 @@
           </plugin>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -743,7 +739,7 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.1</version>
+            <version>2.9.3</version>
             <configuration>
               <outputFormat>json</outputFormat>
               <includeProvidedScope>false</includeProvidedScope>
@@ -761,7 +757,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>flatten-maven-plugin</artifactId>
-            <version>1.7.3</version>
+            <version>1.10.2</version>
             <configuration>
               <flattenMode>ossrh</flattenMode>
               <outputDirectory>${project.build.directory}</outputDirectory>
@@ -956,25 +952,6 @@
       <id>versions</id>
       <properties>
         <test.excluded.versions>none</test.excluded.versions>
-      </properties>
-    </profile>
-    <profile>
-      <id>jdk21</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <properties>
-        <test.jdkArgs>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jdkArgs>
-        <google-java-format.version>1.30.0</google-java-format.version>
-      </properties>
-    </profile>
-    <profile>
-      <id>jdk22</id>
-      <activation>
-        <jdk>[22,)</jdk>
-      </activation>
-      <properties>
-        <nullaway.jspecifyMode>true</nullaway.jspecifyMode>
       </properties>
     </profile>
   </profiles>

@@ -22,10 +22,10 @@ jobs:
       image: debian:bookworm
       options: --privileged --init
     steps:
-      - name: Install git, JDK 17 and a C compiler
+      - name: Install git and a C compiler
         run: |
           apt-get update -qq
-          apt-get install -y -qq --no-install-recommends ca-certificates curl gcc git libc6-dev openjdk-17-jdk-headless procps
+          apt-get install -y -qq --no-install-recommends ca-certificates curl gcc git libc6-dev procps
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
         with:
@@ -35,14 +35,15 @@ jobs:
         with:
           distribution: temurin
           java-version: '25'
-      - name: Link Temurin 25 to where .ci/run looks for it, and make JDK 17 the default again
-        run: |
-          ln -s "$JAVA_HOME" /usr/lib/jvm/temurin-25
-          echo "JAVA_HOME=/usr/lib/jvm/java-17-openjdk-amd64" >> "$GITHUB_ENV"
-          echo /usr/lib/jvm/java-17-openjdk-amd64/bin >> "$GITHUB_PATH"
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
+      - uses: actions/setup-node@v4
+        with:
+          node-version: '26'
       - uses: actions/setup-go@v5
         with:
-          go-version: '1.26'
+          go-version: '1.27'
           cache-dependency-path: '**/go.sum'
       - run: .ci/run
 
@@ -59,7 +60,10 @@ jobs:
       - uses: actions/setup-java@v4
         with:
           distribution: temurin
-          java-version: '17'
+          java-version: '25'
           cache: maven
+      - uses: stCarolas/setup-maven@v5
+        with:
+          maven-version: 3.10.3
       - name: The README's test command
         run: mvn -q test && java .mvn/TestCount.java

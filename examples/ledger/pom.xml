@@ -12,9 +12,9 @@
   <description>A replicated bank ledger on Spring WebFlux and SQLite</description>
 
   <properties>
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <maven.compiler.parameters>true</maven.compiler.parameters>
-    <fabric8.version>7.4.0</fabric8.version>
+    <fabric8.version>8.0.0</fabric8.version>
   </properties>
 
   <dependencyManagement>
@@ -23,12 +23,7 @@
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>33.5.0-jre</version>
-      </dependency>
-      <dependency>
-        <groupId>com.google.errorprone</groupId>
-        <artifactId>error_prone_annotations</artifactId>
-        <version>2.48.0</version>
+        <version>33.8.0-jre</version>
       </dependency>
       <dependency>
         <groupId>org.springframework.boot</groupId>
@@ -183,7 +178,7 @@
     <profile>
       <id>image</id>
       <properties>
-        <jib.from.image>eclipse-temurin:17-jre</jib.from.image>
+        <jib.from.image>eclipse-temurin:25-jre</jib.from.image>
         <jib.to.image>raftwire-ledger:${project.version}</jib.to.image>
       </properties>
       <build>
@@ -191,7 +186,7 @@
           <plugin>
             <groupId>com.google.cloud.tools</groupId>
             <artifactId>jib-maven-plugin</artifactId>
-            <version>3.5.2</version>
+            <version>3.5.4</version>
             <configuration>
               <container>
                 <mainClass>io.raftwire.examples.ledger.LedgerApplication</mainClass>

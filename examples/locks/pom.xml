@@ -12,7 +12,7 @@
   <description>A lock service with expiry and fencing tokens</description>
 
   <properties>
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <maven.compiler.parameters>true</maven.compiler.parameters>
   </properties>
 

@@ -154,8 +154,8 @@
     <profile>
       <id>newest</id>
       <properties>
-        <spring-boot.version>4.2.0</spring-boot.version>
-        <logback.version>1.6.6</logback.version>
+        <spring-boot.version>4.2.1</spring-boot.version>
+        <logback.version>1.6.10</logback.version>
       </properties>
     </profile>
   </profiles>

@@ -15,7 +15,7 @@
   <description>The starter and the libraries with the versions that Spring Boot 3.5 manages, and the OTLP registry</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <argLine>-XX:TieredStopAtLevel=1</argLine>
@@ -27,7 +27,7 @@
       <dependency>
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-bom</artifactId>
-        <version>4.36.2</version>
+        <version>4.37.1</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

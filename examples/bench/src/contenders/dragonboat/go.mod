@@ -1,6 +1,6 @@
 module raftwire.example/bench/dragonboat
 
-go 1.26
+go 1.27
 
 require github.com/lni/dragonboat/v4 v4.0.0-20221229082114-168790480b9e
 

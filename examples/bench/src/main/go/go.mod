@@ -1,6 +1,6 @@
 module raftwire.example/bench/gopeer
 
-go 1.26
+go 1.27
 
 require (
 	go.etcd.io/etcd/client/pkg/v3 v3.7.1

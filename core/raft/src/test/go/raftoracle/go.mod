@@ -1,6 +1,6 @@
 module raftwire.example/conformance/raftoracle
 
-go 1.26
+go 1.27
 
 require (
 	github.com/cockroachdb/datadriven v1.0.2

@@ -1,6 +1,6 @@
 module raftwire.example/bench/servers
 
-go 1.26
+go 1.27
 
 require (
 	go.etcd.io/etcd/server/v3 v3.7.1

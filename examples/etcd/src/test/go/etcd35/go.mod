@@ -1,6 +1,6 @@
 module raftwire.example/etcd
 
-go 1.26.0
+go 1.27
 
 require (
 	go.etcd.io/etcd/etcdutl/v3 v3.5.35

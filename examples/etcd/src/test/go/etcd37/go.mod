@@ -1,6 +1,6 @@
 module raftwire.example/etcd
 
-go 1.26
+go 1.27
 
 require (
 	go.etcd.io/etcd/etcdctl/v3 v3.7.1

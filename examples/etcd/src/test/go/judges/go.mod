@@ -1,6 +1,6 @@
 module raftwire.example/judges
 
-go 1.26.0
+go 1.27
 
 require (
 	go.etcd.io/etcd/client/v3 v3.7.4

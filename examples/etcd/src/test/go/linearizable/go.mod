@@ -1,5 +1,5 @@
 module raftwire.example/linearizable
 
-go 1.24
+go 1.27
 
 require github.com/anishathalye/porcupine v1.3.1

@@ -1,6 +1,6 @@
 module raftwire.example/stored
 
-go 1.26
+go 1.27
 
 require (
 	go.etcd.io/bbolt v1.5.0

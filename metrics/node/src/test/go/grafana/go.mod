@@ -1,5 +1,5 @@
 module raftwire.example/metrics/grafana
 
-go 1.26
+go 1.27
 
 require github.com/grafana/grafana-foundation-sdk/go v0.0.22

@@ -1,6 +1,6 @@
 module raftwire.example/conformance/rafthttp-peer
 
-go 1.26
+go 1.27
 
 require (
 	github.com/prometheus/client_golang v1.23.2

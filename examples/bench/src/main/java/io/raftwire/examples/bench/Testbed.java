@@ -77,7 +77,7 @@ final class Testbed {
             jvmOptions);
     Runtime.getRuntime().addShutdownHook(new Thread(testbed::clean));
     if (contenders.stream().anyMatch(Contender::needsGo)) {
-      testbed.shell(GO, "build the Go program (expected: Go 1.26)");
+      testbed.shell(GO, "build the Go program (expected: Go 1.27)");
     }
     if (rows.stream().anyMatch(row -> contenders.stream().anyMatch(row::needsCertificate))) {
       testbed.shell(CERTIFICATE, "create a certificate (expected: openssl)");

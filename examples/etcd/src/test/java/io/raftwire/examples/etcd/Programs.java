@@ -141,7 +141,7 @@ public final class Programs {
         return program.toString();
       }
       List<String> command = new ArrayList<>();
-      command.add(onPath("go", "Go 1.26 or newer"));
+      command.add(onPath("go", "Go 1.27 or newer"));
       command.addAll(verb);
       command.addAll(List.of("-trimpath", "-o", program.getParent() + File.separator, wanted));
       Process build = new ProcessBuilder(command).directory(source.toFile()).inheritIO().start();

@@ -89,7 +89,7 @@ enum Library {
     ProcessBuilder go =
         new ProcessBuilder("go", "build", "-C", source, "-trimpath", "-o", "target/" + this, ".");
     go.environment().put("CGO_ENABLED", "0"); // needs no C compiler
-    String failure = "cannot build " + source + " (expected: Go 1.26 on the PATH)";
+    String failure = "cannot build " + source + " (expected: Go 1.27 on the PATH)";
     int status;
     try {
       status = go.redirectError(ProcessBuilder.Redirect.INHERIT).start().waitFor();
