@@ -89,7 +89,8 @@
     <playwright.version>1.66.1</playwright.version>
 
     <errorprone.version>2.54.0</errorprone.version>
-    <google-java-format.version>2.0.0</google-java-format.version>
+    <!-- Spotless cannot call 1.37, and the style of version 2 would change most files. -->
+    <google-java-format.version>1.36.1</google-java-format.version>
     <nullaway.version>0.14.4</nullaway.version>
 
     <lint.exclusions />
@@ -917,17 +918,17 @@
         <test.excluded.interop>none</test.excluded.interop>
       </properties>
     </profile>
-    <!-- With analysis: Error Prone for the test sources that -Dtest.new=PATH|PATH names.
+    <!-- With analysis: Error Prone for the test sources, except those that -Dtest.old=PATH|PATH names.
          The profile "extended" comes later, so that it wins. -->
     <profile>
       <id>new-tests</id>
       <activation>
         <property>
-          <name>test.new</name>
+          <name>test.old</name>
         </property>
       </activation>
       <properties>
-        <test.errorProne>${test.errorProne.plugin} -XepExcludedPaths:(?!.*/(${test.new})$).*</test.errorProne>
+        <test.errorProne>${test.errorProne.plugin} -XepExcludedPaths:.*/(${test.old})</test.errorProne>
       </properties>
     </profile>
     <!-- With long and interop: also the tests for which CI has no time. See .ci/release-tests. -->
