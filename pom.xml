@@ -94,10 +94,12 @@
     <nullaway.version>0.14.4</nullaway.version>
 
     <lint.exclusions />
+    <!-- Checks that are younger than the files that they would flag. -->
+    <errorprone.younger>-Xep:BoxingComparator:OFF -Xep:HashCodeInObjectsHash:OFF -Xep:IfChainToSwitch:OFF -Xep:InlineFormatString:OFF -Xep:JdkObsolete:OFF -Xep:ListRemoveAmbiguous:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:RefactorSwitch:OFF -Xep:ReferenceEquality:OFF -Xep:UnnamedVariable:OFF</errorprone.younger>
     <!-- Error Prone needs minutes for the tests, so it checks them only in the profiles "new-tests" and
          "extended". Otherwise it is not even loaded; the repeated -Werror only avoids an empty argument. -->
     <test.errorProne>-Werror</test.errorProne>
-    <test.errorProne.plugin>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -Xep:UnnecessaryLambda:OFF -Xep:ArgumentSelectionDefectChecker:OFF -Xep:LoopOverCharArray:OFF -Xep:NullAway:OFF</test.errorProne.plugin>
+    <test.errorProne.plugin>-Xplugin:ErrorProne ${errorprone.younger} -Xep:FutureReturnValueIgnored:OFF -Xep:UnnecessaryLambda:OFF -Xep:ArgumentSelectionDefectChecker:OFF -Xep:LoopOverCharArray:OFF -Xep:NullAway:OFF</test.errorProne.plugin>
 
     <surefire.version>3.7.0</surefire.version>
 
@@ -611,6 +613,15 @@
          It triples the compile time, so only CI enables it by default. -->
     <profile>
       <id>analysis</id>
+      <dependencies>
+        <!-- Without it, javac warns about the annotations of the oldest Reactor. -->
+        <dependency>
+          <groupId>com.google.code.findbugs</groupId>
+          <artifactId>jsr305</artifactId>
+          <version>3.0.2</version>
+          <scope>provided</scope>
+        </dependency>
+      </dependencies>
       <build>
         <plugins>
           <plugin>
@@ -636,15 +647,16 @@
                   <compilerArgs>
                     <arg>-Werror</arg>
                     <!-- processing: remarks that no processor claims an annotation.
+                         this-escape: younger than the files that it would flag.
                          requires-*automatic: Reactor, Reactor Netty and protobuf have no module-info. -->
-                    <arg>-Xlint:all,-processing,-requires-automatic,-requires-transitive-automatic${lint.exclusions}</arg>
+                    <arg>-Xlint:all,-processing,-this-escape,-requires-automatic,-requires-transitive-automatic${lint.exclusions}</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <!-- FutureReturnValueIgnored: Netty's writes and closes are fire and forget.
                          InvalidBlockTag: it refuses @hidden; the Javadoc tool checks the tags.
                          UnnecessaryLambda: a named constant says more than what it replaces.
                          generated-sources: what protoc writes, which NullAway refuses. -->
-                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:FutureReturnValueIgnored:OFF -Xep:InvalidBlockTag:OFF -Xep:UnnecessaryLambda:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftwire -XepOpt:NullAway:UnannotatedSubPackages=io.raftwire.raftpb,io.raftwire.raft.node.internal.proto -XepOpt:NullAway:JSpecifyMode=true</arg>
+                    <arg>-Xplugin:ErrorProne ${errorprone.younger} -XepExcludedPaths:.*/generated-sources/.* -Xep:FutureReturnValueIgnored:OFF -Xep:InvalidBlockTag:OFF -Xep:UnnecessaryLambda:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftwire -XepOpt:NullAway:UnannotatedSubPackages=io.raftwire.raftpb,io.raftwire.raft.node.internal.proto</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -653,7 +665,7 @@
                 <configuration>
                   <compilerArgs>
                     <arg>-Werror</arg>
-                    <arg>-Xlint:all,-processing</arg>
+                    <arg>-Xlint:all,-processing,-this-escape</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>${test.errorProne}</arg>

@@ -15,6 +15,8 @@
     <main.class>io.raftwire.examples.etcd.cli.Main</main.class>
     <!-- The browser tests need Playwright, which is large; the interop profile enables both. -->
     <test.browser>**/browser/*.java</test.browser>
+    <!-- For the classes that protoc writes. -->
+    <lint.exclusions>,-fallthrough,-serial</lint.exclusions>
   </properties>
 
   <dependencies>
