@@ -64,7 +64,8 @@
     <jspecify.version>1.0.1</jspecify.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.23.1</jackson.version>
-    <jackson3.version>3.3.1</jackson3.version>
+    <!-- Spring Boot's line. Later ones need a newer jackson-annotations than Spring Boot has. -->
+    <jackson3.version>3.1.10</jackson3.version>
     <logback.version>1.6.10</logback.version>
     <sqlite-jdbc.version>3.55.0.0</sqlite-jdbc.version>
     <bcrypt.version>0.10.2</bcrypt.version>
