@@ -3,6 +3,7 @@
 package io.raftwire.integration.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.context.ContextRegistry;
 import io.raftwire.integration.testkit.ClusterFixture;
@@ -14,6 +15,7 @@ import java.io.File;
 import java.lang.ref.WeakReference;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,9 +104,15 @@ class CallerContextTest extends ClusterFixture {
 
     await(
         () -> {
-          System.gc();
+          clearSoftReferences();
           return loader.get() == null;
         });
+  }
+
+  // The JDK's caches refer to the classes softly. Only a lack of memory is sure to clear those.
+  private static void clearSoftReferences() {
+    assertThatThrownBy(() -> ByteBuffer.allocate(Integer.MAX_VALUE - 8))
+        .isInstanceOf(OutOfMemoryError.class);
   }
 
   /** Runs a node in a loader of its own, and shares Reactor with it, as a server may do. */

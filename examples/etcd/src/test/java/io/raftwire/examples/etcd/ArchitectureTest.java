@@ -16,6 +16,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import io.raftwire.http.tls.internal.Pem;
 import io.raftwire.http.tls.internal.PemFile;
 import io.raftwire.internal.LogLimiter;
+import io.raftwire.internal.Writeback;
 import io.raftwire.internal.file.DurableFiles;
 import java.util.Arrays;
 import java.util.List;
@@ -105,7 +106,7 @@ class ArchitectureTest {
   void usesOnlyThePublicApiOfTheLibrariesAndTheirSharedHelpers() {
     DescribedPredicate<JavaClass> helpers =
         JavaClass.Predicates.belongToAnyOf(
-            DurableFiles.class, LogLimiter.class, Pem.class, PemFile.class);
+            DurableFiles.class, LogLimiter.class, Pem.class, PemFile.class, Writeback.class);
     forbid(List.of(".."), "io.raftwire.testing..");
     noClasses()
         .should()

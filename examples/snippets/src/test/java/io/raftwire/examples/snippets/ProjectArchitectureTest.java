@@ -86,6 +86,7 @@ class ProjectArchitectureTest {
           "io.raftwire.http.tls.internal.Pem",
           "io.raftwire.http.tls.internal.PemFile",
           "io.raftwire.internal.LogLimiter",
+          "io.raftwire.internal.Writeback",
           "io.raftwire.internal.file.DurableFiles");
 
   @Test

@@ -64,6 +64,7 @@ class DeploymentTest {
                 java,
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
+                "-XX:SoftRefLRUPolicyMSPerMB=0", // The JDK's caches refer to the classes softly.
                 "-cp",
                 classes,
                 server,

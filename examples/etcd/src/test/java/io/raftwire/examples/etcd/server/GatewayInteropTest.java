@@ -199,7 +199,8 @@ class GatewayInteropTest {
       ((ObjectNode) json.get("error")).put("message", "context deadline exceeded");
     }
     String message = json.path("message").asText();
-    if (message.matches("(?s)(bad JSON|proto:|invalid character|unexpected EOF).*")) {
+    if (message.matches(
+        "(?s)(bad JSON|proto:|invalid character|unexpected EOF|exceeded max depth).*")) {
       ((ObjectNode) json).put("message", "malformed");
     }
     return json;
