@@ -35,7 +35,8 @@
     <netty.version>${netty.newest}</netty.version>
     <protobuf.version>${protobuf.newest}</protobuf.version>
     <micrometer.version>${micrometer.newest}</micrometer.version>
-    <protoc.version>${protobuf.newest}</protoc.version>
+    <!-- Spring Boot's, because an application that embeds etcd needs at least this runtime. -->
+    <protoc.version>4.36.2</protoc.version>
   </properties>
 
   <dependencyManagement>
