@@ -33,6 +33,9 @@ public final class Writeback {
   // A small cloud volume, at 125 MiB/s, writes this within a heartbeat interval.
   private static final int SYNC_BYTES = 8 << 20;
 
+  // Up to this, a writer goes on while an fsync runs. Otherwise the disk's latency sets its rate.
+  private static final int MAX_UNSYNCED_BYTES = 32 << 20;
+
   // A fast writer needs about this long for SYNC_BYTES.
   private static final long POLL_NANOS = MILLISECONDS.toNanos(10);
 
@@ -57,7 +60,7 @@ public final class Writeback {
    */
   public void written(FileChannel file, long bytes) throws IOException {
     unsyncedBytes += bytes;
-    if (unsyncedBytes >= SYNC_BYTES) {
+    if (unsyncedBytes >= (running.isDone() ? SYNC_BYTES : MAX_UNSYNCED_BYTES)) {
       await();
       start(() -> file.force(false));
     }
