@@ -21,6 +21,11 @@
       <groupId>io.raftwire</groupId>
       <artifactId>raftwire-transport</artifactId>
     </dependency>
+    <!-- A feed fails with the same CompactedException in a client as on a node. -->
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-raft</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

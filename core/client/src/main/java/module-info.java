@@ -6,6 +6,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 @SuppressWarnings("module") // The modules that it exports to are compiled later.
 module io.raftwire.client {
+  requires transitive io.raftwire.raft;
   requires transitive io.raftwire.transport;
   requires static transitive org.jspecify;
 

@@ -12,7 +12,8 @@ import reactor.core.publisher.Mono;
 
 /**
  * The port at which a node or a host serves processes that are not members. It offers nothing but a
- * {@link GroupService}, so a client can neither join nor read a log.
+ * {@link GroupService}, so a client cannot join, and sees no other caller's commands unless the
+ * port {@linkplain #allowsFeeds allows feeds}.
  */
 @FunctionalInterface
 public interface ClientPort {
@@ -29,6 +30,14 @@ public interface ClientPort {
   @CheckReturnValue
   Mono<Listener> bind(Context context);
 
+  /**
+   * Returns whether clients may subscribe to feeds, which show the commands of all callers. If so,
+   * the authorizer decides about each. By default they may not.
+   */
+  default boolean allowsFeeds() {
+    return false;
+  }
+
   /** The services of a port's owner. */
   @FunctionalInterface
   interface Services {
@@ -43,8 +52,8 @@ public interface ClientPort {
   }
 
   /**
-   * Decides which commands, queries and watches of clients are served. It sees a command before the
-   * log does, so it can also validate it, and keep internal commands from clients:
+   * Decides which commands, queries, watches and feeds of clients are served. It sees a command
+   * before the log does, so it can also validate it, and keep internal commands from clients:
    *
    * <pre>{@code
    * (principal, group, kind, request) -> !(request instanceof Credit)
@@ -54,14 +63,15 @@ public interface ClientPort {
   interface Authorizer {
 
     /**
-     * Returns whether a request is allowed. A watch is checked when it starts. The method is called
-     * on the apply threads, concurrently for different principals, and must not block. An exception
-     * is logged, and denies the request.
+     * Returns whether a request is allowed. A watch or a feed is checked when it starts or resumes.
+     * The method is called on the apply threads, concurrently for different principals, and must
+     * not block. An exception is logged, and denies the request.
      *
      * @param principal the name that the port has authenticated; empty for an anonymous client
      * @param group the group's id, which may not exist; 0 in a single node's cluster
-     * @param kind {@code COMMAND}, {@code QUERY} or {@code WATCH}
-     * @param request the command or the query, as the group's codec has decoded it
+     * @param kind {@code COMMAND}, {@code QUERY}, {@code WATCH} or {@code FEED}
+     * @param request the command or the query, as the group's codec has decoded it; for a feed, its
+     *     first position as a {@link Long}, or 0 if it starts with the next command
      */
     boolean allows(String principal, long group, GroupRequest.Kind kind, Object request);
   }
@@ -103,7 +113,7 @@ public interface ClientPort {
   enum Resource {
     /** The connections that have carried an authorized request. */
     CONNECTIONS,
-    /** The running watches. */
+    /** The running watches and feeds. */
     WATCHES,
     /** The bytes of the pending requests, and of the responses that are not written yet. */
     BYTES

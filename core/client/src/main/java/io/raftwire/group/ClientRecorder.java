@@ -35,8 +35,8 @@ public interface ClientRecorder {
   }
 
   /**
-   * Records the response of a client port to a command or a query, or its first response to a
-   * watch. A request that its client cancels before that is not recorded.
+   * Records the response of a client port to a command or a query, or its first response to a watch
+   * or a feed. A request that its client cancels before that is not recorded.
    */
   default void request(GroupRequest.Kind kind, GroupResponse.Status status) {}
 

@@ -5,9 +5,13 @@ package io.raftwire.group;
 import com.google.protobuf.ByteString;
 import io.raftwire.CheckReturnValue;
 import io.raftwire.InternalApi;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.FluxSink;
 
 /**
  * An application's request to a group, from a client or forwarded by a host. It is not part of
@@ -15,9 +19,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param kind what is requested
  * @param group the group's id; 0 in a single node's cluster, and for a {@code PING}
- * @param body the encoded command or query, and otherwise empty
- * @param consistency that of a {@code QUERY}: "linearizable", "lease" or "stale"; empty for the
- *     first
+ * @param body the encoded command or query, the {@link #position} of a {@code FEED}, or else empty
+ * @param consistency that of a {@code QUERY}: "linearizable", which may be empty; "positioned",
+ *     which also returns the state's position; "lease"; "stale"; or one with a max age, such as
+ *     "stale-500ms"
  * @param minIndex an index that the state of a stale {@code QUERY} must include, or 0
  * @param requestId the idempotency key of a {@code COMMAND}, or empty
  * @param session null unless the sender numbers its commands
@@ -54,7 +59,35 @@ public record GroupRequest(
     /** The result of a query now, and again whenever it changes. */
     WATCH,
     /** To release what a group stores for a session. Its commands are not applied afterwards. */
-    CLOSE
+    CLOSE,
+    /** The commands that have taken effect from a position on, in pages. */
+    FEED;
+
+    /** Returns whether such a request has responses until one of them is a failure. */
+    public boolean isStream() {
+      return this == WATCH || this == FEED;
+    }
+
+    /** Returns whether such a request reaches the application, and so needs its authorization. */
+    public boolean needsAuthorization() {
+      return this == COMMAND || this == QUERY || isStream();
+    }
+
+    /**
+     * Returns the responses that a sender emits into a sink.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public Flux<GroupResponse> responses(Consumer<FluxSink<GroupResponse>> sender) {
+      // Only the values of a stream can race with its end, and so need a sink that serializes them.
+      return switch (this) {
+        // Even with demand, LATEST can replace a value that another thread has yet to emit.
+        case FEED -> Flux.create(sender, FluxSink.OverflowStrategy.BUFFER);
+        case WATCH -> Flux.create(sender, FluxSink.OverflowStrategy.LATEST);
+        default -> Flux.push(sender, FluxSink.OverflowStrategy.LATEST);
+      };
+    }
   }
 
   /**
@@ -100,6 +133,25 @@ public record GroupRequest(
   /** Returns a request without options. */
   public static GroupRequest of(Kind kind, long group, ByteString body) {
     return new GroupRequest(kind, group, body, "", 0, "", null, 0, false, Map.of(), 0);
+  }
+
+  /**
+   * Returns the first position that a {@code FEED} needs, or 0 if it starts with the next command.
+   * Its body is that number in eight bytes, big-endian.
+   */
+  public long position() {
+    return body.asReadOnlyByteBuffer().getLong();
+  }
+
+  /** Returns a copy of a {@code FEED} with another {@link #position}. */
+  @CheckReturnValue
+  public GroupRequest withPosition(long next) {
+    return withBody(ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(next).array()));
+  }
+
+  /** Returns whether this is a stale {@code QUERY}, with or without a max age. */
+  public boolean isStale() {
+    return kind == Kind.QUERY && consistency.startsWith("stale");
   }
 
   /** Returns a copy with another body. */

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The response to a {@link GroupRequest}, or one value of a watch.
+ * The response to a {@link GroupRequest}, one value of a watch, or one page of a feed.
  *
  * @param status whether the request has succeeded, or why not
  * @param indeterminate whether a command that has failed may have taken effect, or still may
@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  *     the command's own. A watch's values have none.
  * @param leader the id of the process that leads the group, or 0. A watch's values have none.
  * @param cluster the responder's cluster; only for a {@code PING} or a {@code LOCATE} of a client
+ * @param position the last one that a feed's page or a positioned query covers; the one that is
+ *     gone, if the status is {@code COMPACTED}; and otherwise 0
  */
 public record GroupResponse(
     Status status,
@@ -25,7 +27,19 @@ public record GroupResponse(
     @Nullable ByteString body,
     long index,
     long leader,
-    @Nullable Cluster cluster) {
+    @Nullable Cluster cluster,
+    long position) {
+
+  /** Creates a response without a position. */
+  public GroupResponse(
+      Status status,
+      boolean indeterminate,
+      @Nullable ByteString body,
+      long index,
+      long leader,
+      @Nullable Cluster cluster) {
+    this(status, indeterminate, body, index, leader, cluster, 0);
+  }
 
   /** The outcome of a request. */
   public enum Status {
@@ -47,6 +61,7 @@ public record GroupResponse(
     SESSION_EXPIRED,
     /**
      * A member, or the host that authorizes the request, lacks the request's application version.
+     * Or the responder's release of Raftwire lacks such requests.
      */
     REJECTED,
     /** The command may have been applied earlier, and that outcome is lost. */
@@ -64,7 +79,9 @@ public record GroupResponse(
     /** The request id belongs to another command. This command has no effect. */
     REQUEST_ID_REUSED,
     /** The command's predecessor was not applied first. This sequence number never takes effect. */
-    OUT_OF_ORDER
+    OUT_OF_ORDER,
+    /** The responder does not have a feed's position. Another replica may have it. */
+    COMPACTED
   }
 
   /**

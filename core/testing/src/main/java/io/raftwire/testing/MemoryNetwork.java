@@ -177,14 +177,21 @@ public final class MemoryNetwork implements TransportFactory {
 
   /**
    * Returns a client port for a node or a host, which a {@link #connector} reaches in spite of any
-   * partition. It enforces no limit, and records nothing.
+   * partition. It allows feeds, enforces no limit, and records nothing.
    *
    * @throws IllegalArgumentException if the URL is malformed
    */
   public ClientPort clientPort(String url) {
     PeerUrl parsed = PeerUrl.parse(Objects.requireNonNull(url, "url"));
-    return context ->
-        Mono.fromSupplier(
+    return new ClientPort() {
+      @Override
+      public boolean allowsFeeds() {
+        return true;
+      }
+
+      @Override
+      public Mono<Listener> bind(ClientPort.Context context) {
+        return Mono.fromSupplier(
             () -> {
               GroupService anonymous = context.services().of("", null);
               listen(clientPorts, PeerUrls.of(parsed), anonymous);
@@ -195,6 +202,8 @@ public final class MemoryNetwork implements TransportFactory {
                   };
               return new ClientPort.Listener(parsed, Mono.fromRunnable(close));
             });
+      }
+    };
   }
 
   /** Returns a connector for one client, which reaches the {@linkplain #clientPort ports}. */

@@ -15,6 +15,7 @@ import io.raftwire.raft.client.internal.ClientSession;
 import io.raftwire.raft.client.internal.DefaultRaftGroup;
 import io.raftwire.raft.client.internal.OrderedCommands;
 import io.raftwire.raft.client.internal.RequestRouter;
+import io.raftwire.raft.client.internal.RoundTrips;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,7 +53,8 @@ import reactor.util.context.Context;
  * URLs twice per request timeout. So it survives the replacement of all hosts, one at a time. It
  * sends a request only to a URL that has responded. If a configured URL is https, it ignores the
  * learned ones that are not. It prefers a group's leader, and otherwise the URLs in a random order
- * of its own. One client serves any number of groups and threads.
+ * of its own; see {@link Builder#readFromNearest} for an alternative. One client serves any number
+ * of groups and threads.
  *
  * <p>A request fails with {@code OVERLOADED}, and is not sent, if the link is so busy that it would
  * wait for a third of the request timeout. So does a command while the pending ones take a quarter
@@ -71,6 +73,9 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
 
   // A subscriber may block the event loop that the connector needs to close.
   private static final Duration CONNECTOR_CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+  private static final GroupRequest PING =
+      GroupRequest.of(GroupRequest.Kind.PING, 0, ByteString.EMPTY);
 
   private final Codecs<C, R, Q, V> codecs;
   private final List<PeerUrl> seeds;
@@ -95,17 +100,16 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
     this.learnable = url -> discovery && (url.secure() || !secure);
     // A SecureRandom may read a file, which would block an event loop.
     Random jitter = new Random(builder.random.nextLong());
-    router =
-        new RequestRouter(
-            new Hosts(jitter, builder.requestTimeout), timers, jitter, builder.requestTimeout);
+    Hosts hosts = new Hosts(jitter, builder.requestTimeout, builder.readFromNearest);
+    router = new RequestRouter(hosts, timers, jitter, builder.requestTimeout);
     long maxBytes = Runtime.getRuntime().maxMemory() / 4;
     session =
         new ClientSession(
             builder.random.nextLong(), router, timers, builder.requestTimeout, maxBytes);
-    GroupRequest ping = GroupRequest.of(GroupRequest.Kind.PING, 0, ByteString.EMPTY);
     refresh =
         router
-            .exchange(ping)
+            .exchange(PING)
+            .then(Mono.defer(hosts::measure))
             .then(Mono.delay(builder.requestTimeout.dividedBy(2), timers))
             .repeat()
             .subscribe();
@@ -147,7 +151,7 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
   // would then spin on its thread, which may be the event loop that has to drain the queue.
   private Flux<GroupResponse> exchange(GroupRequest request) {
     Flux<GroupResponse> responses = session.exchange(request);
-    if (request.kind() == GroupRequest.Kind.WATCH) {
+    if (request.kind().isStream()) {
       return responses.switchOnFirst(
           (first, all) -> isRefusal(first.get()) ? all.publishOn(timers) : all);
     }
@@ -203,12 +207,41 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
     private volatile GroupResponse.Cluster cluster = new GroupResponse.Cluster(0, Map.of());
     // The URLs in the order of preference, for each leader that may be dialled, and under 0.
     private volatile Map<Long, List<PeerUrl>> routes;
+    // Null unless the client reads from the nearest member.
+    private final @Nullable RoundTrips roundTrips;
+    private volatile List<PeerUrl> nearest;
 
-    Hosts(Random random, Duration timeout) {
+    Hosts(Random random, Duration timeout, boolean readFromNearest) {
       this.random = random;
       // The rest of the timeout is for the socket's buffer, the transfer and the group.
       this.maxWait = Context.of(GroupConnector.MAX_WAIT, timeout.dividedBy(3));
       this.routes = Map.of(0L, shuffled(seeds.stream()));
+      this.nearest = all();
+      this.roundTrips =
+          readFromNearest
+              ? new RoundTrips(seeds, url -> send(url, PING), timers, timeout.dividedBy(4))
+              : null;
+    }
+
+    private List<PeerUrl> all() {
+      return Objects.requireNonNull(routes.get(0L));
+    }
+
+    Mono<Void> measure() {
+      return roundTrips == null
+          ? Mono.empty()
+          : roundTrips.measure(all()).doOnSuccess(done -> rank());
+    }
+
+    private synchronized void rank() {
+      if (roundTrips != null) {
+        nearest = roundTrips.nearestFirst(all());
+      }
+    }
+
+    @Override
+    public boolean movesStreams() {
+      return roundTrips != null;
     }
 
     // Clients with the same configuration would otherwise all send their watches to one host.
@@ -220,9 +253,12 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
 
     @Override
     public List<PeerUrl> urls(GroupRequest request, long leader) {
-      Map<Long, List<PeerUrl>> known = routes;
-      List<PeerUrl> urls = known.get(leader);
-      return urls != null ? urls : Objects.requireNonNull(known.get(0L));
+      GroupRequest.Kind kind = request.kind();
+      if (roundTrips != null && (kind == GroupRequest.Kind.QUERY || kind.isStream())) {
+        return nearest;
+      }
+      List<PeerUrl> urls = routes.get(leader);
+      return urls != null ? urls : all();
     }
 
     @Override
@@ -255,6 +291,7 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
                 }
               });
       routes = next;
+      rank();
     }
 
     // A host that is losing its links names fewer hosts, and may be the next one to fail.
@@ -278,6 +315,7 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
     private @Nullable PeerUrls urls;
     private @Nullable GroupConnector connector;
     private boolean discovery = true;
+    private boolean readFromNearest;
     private Duration requestTimeout = Duration.ofSeconds(10);
     private Scheduler scheduler = TransportThreads.CLIENT_TIMER;
     private Scheduler results = TransportThreads.CLIENT_RESULTS;
@@ -307,6 +345,21 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
      */
     public Builder<C, R, Q, V> discovery(boolean enabled) {
       this.discovery = enabled;
+      return this;
+    }
+
+    /**
+     * Sets whether queries, watches and feeds go to the nearest member that serves them; by default
+     * they go to the leader. Commands always go to the leader. A query keeps its consistency, so
+     * only a {@code STALE} one or one with a max age saves the round trip to a far leader.
+     *
+     * <p>The client then connects to all members, and measures its round trips twice per request
+     * timeout. Those within 5 ms or a quarter of the shortest count as equal, and among them it
+     * prefers its {@link #urls}. If the nearest member fails, the client uses the next one. It
+     * returns within about a request timeout after that member serves again.
+     */
+    public Builder<C, R, Q, V> readFromNearest(boolean enabled) {
+      this.readFromNearest = enabled;
       return this;
     }
 

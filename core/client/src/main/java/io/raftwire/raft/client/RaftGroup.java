@@ -3,6 +3,8 @@
 package io.raftwire.raft.client;
 
 import io.raftwire.CheckReturnValue;
+import io.raftwire.raft.CompactedException;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
@@ -18,6 +20,7 @@ import reactor.core.publisher.Mono;
  * jobs.proposeAll(commands);  // in order, and back-pressured
  * jobs.read(new Size());      // linearizable
  * jobs.watch(new Size());     // continues on another replica, and never goes back
+ * jobs.applied(position + 1); // each command once and in order, also across a failover
  * }</pre>
  *
  * <p>Methods may be called from any thread, and none blocks. Their publishers are cold. They signal
@@ -106,13 +109,37 @@ public interface RaftGroup<C, R extends @Nullable Object, Q, V extends @Nullable
   }
 
   /**
-   * Runs a query. It sees each command whose result this handle has emitted before. A {@code STALE}
-   * one therefore needs a leader if its replica is behind the one that returned that result.
-   * Successive {@code STALE} ones may run on different replicas, and so may miss others' commands
-   * that an earlier one has seen.
+   * Runs a query. It never goes back in time: it sees each command whose result this handle has
+   * emitted before, and all that its earlier queries and its feeds have seen. A {@code STALE} one
+   * therefore needs a leader if its replica lacks one of those commands.
    */
   @CheckReturnValue
   Mono<V> read(ReadConsistency consistency, Q query);
+
+  /**
+   * Runs a {@code STALE} query that also sees each command that completed more than a max age
+   * before. A replica proves that by its last exchange with the leader, on its own monotonic clock.
+   * If that is too old, it asks the leader first. If it has no leader, it refuses.
+   *
+   * @param maxAge at least 0, in whole milliseconds
+   * @throws IllegalArgumentException if the max age is negative
+   */
+  @CheckReturnValue
+  Mono<V> readStale(Duration maxAge, Q query);
+
+  /**
+   * Runs a linearizable query, and returns its result with the state's position. That starts a copy
+   * of the state without a gap, also after a {@link CompactedException}:
+   *
+   * <pre>{@code
+   * group.readWithPosition(new All()).flatMapMany(all -> {
+   *   cache.replace(all.value());
+   *   return group.applied(all.position() + 1).doOnNext(cache::update);
+   * });
+   * }</pre>
+   */
+  @CheckReturnValue
+  Mono<Positioned<V>> readWithPosition(Q query);
 
   /**
    * Emits the result of a query now, and again when it changes. The first value on each replica is
@@ -122,4 +149,25 @@ public interface RaftGroup<C, R extends @Nullable Object, Q, V extends @Nullable
    */
   @CheckReturnValue
   Flux<V> watch(Q query);
+
+  /**
+   * Returns the group's feed: the commands and deadlines that have taken effect from a position on,
+   * and then each new one. <b>It emits each once and in order, through restarts and changes of the
+   * leader, or it fails and names the position that is gone.</b> Rejected commands and duplicates
+   * are omitted, and there are no results.
+   *
+   * <p>Any replica serves it, on demand, and it continues on another one by itself. A slow
+   * subscriber delays no command. It holds up to two pages of about 256 KiB, or of one larger
+   * command each.
+   *
+   * @param fromPosition at least 1; the position of the last command that was processed, or that of
+   *     {@link #readWithPosition}, plus one. Each subscription starts there.
+   * @return never completes. Fails with a {@link CompactedException} if no replica has the next
+   *     position any more, or if that is from before a restore or a force. Fails with an {@link
+   *     AccessDeniedException} unless the client port allows feeds, and like a watch if no replica
+   *     serves it for the request timeout.
+   * @throws IllegalArgumentException if the position is below 1
+   */
+  @CheckReturnValue
+  Flux<Applied<C, @Nullable Void>> applied(long fromPosition);
 }

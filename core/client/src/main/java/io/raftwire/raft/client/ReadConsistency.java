@@ -15,8 +15,9 @@ public enum ReadConsistency {
    */
   LEASE,
   /**
-   * Whatever this member has applied. Needs no leader, and may go back in time after a restart. A
-   * follower on a host of many groups may learn of a commit one heartbeat interval late.
+   * Whatever this member has applied. Needs no leader. On a node it may go back in time after a
+   * restart, but through a {@link RaftGroup} it never does. A follower on a host of many groups may
+   * learn of a commit one heartbeat interval late.
    */
   STALE
 }

@@ -14,7 +14,7 @@ import io.raftwire.integration.testkit.Alarms;
 import io.raftwire.integration.testkit.ClusterFixture;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.host.RaftHost;
-import io.raftwire.raft.node.Applied;
+import io.raftwire.raft.client.Applied;
 import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;

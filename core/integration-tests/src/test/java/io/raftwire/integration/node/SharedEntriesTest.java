@@ -10,7 +10,7 @@ import io.raftwire.integration.testkit.Sum;
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.admin.Inspection;
 import io.raftwire.raft.admin.RaftFiles;
-import io.raftwire.raft.node.Applied;
+import io.raftwire.raft.client.Applied;
 import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;

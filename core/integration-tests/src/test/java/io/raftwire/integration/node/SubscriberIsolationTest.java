@@ -15,7 +15,7 @@ import io.raftwire.integration.testkit.ClusterFixture;
 import io.raftwire.integration.testkit.Sum;
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.client.RequestException.Reason;
-import io.raftwire.raft.node.Applied;
+import io.raftwire.raft.client.Applied;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.SlowSubscriberException;

@@ -81,6 +81,8 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
   private long snapshotCount = 100_000;
   private Duration minSnapshotInterval = Duration.ofSeconds(10);
   private long snapshotCatchUpEntries = CatchUpEntries.DEFAULT;
+  private @Nullable Duration feedRetention;
+  private Duration defaultFeedRetention = Duration.ofSeconds(10);
   private long maxLogBytes;
   private @Nullable Environment environment;
   @Nullable ClientPort clientPort;
@@ -241,12 +243,13 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
    * Sets the heap budget in bytes, at least 4096. A quarter each is for pending requests and the
    * log's index and cache, and an eighth each for unwritten entries, entries being applied, the
    * transport and stored results; each admits one larger item. The sessions of clients may take
-   * half as much in addition, and request ids as much again. The commands that other members have
-   * forwarded count as pending requests while they wait at the leader; on a single node they have
-   * another quarter. On a host, the budget is for all groups together, and one group can take only
-   * a part. A larger request of more than 4 KiB is refused while it would leave the other groups
-   * less than a quarter of the bytes for requests. Default: an eighth of the maximum heap up to 192
-   * MiB for a node, and a quarter up to 1 GiB for a host.
+   * half as much in addition, request ids as much again, and the recent events of feeds a
+   * sixteenth. The commands that other members have forwarded count as pending requests while they
+   * wait at the leader; on a single node they have another quarter. On a host, the budget is for
+   * all groups together, and one group can take only a part. A larger request of more than 4 KiB is
+   * refused while it would leave the other groups less than a quarter of the bytes for requests.
+   * Default: an eighth of the maximum heap up to 192 MiB for a node, and a quarter up to 1 GiB for
+   * a host.
    */
   public B memoryBytes(long bytes) {
     this.memoryBytes = atLeast(4096, "memoryBytes", bytes);
@@ -277,9 +280,31 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
     return self();
   }
 
-  /** Sets how many entries before a snapshot stay in the log for slow followers. Default 5,000. */
+  /**
+   * Sets how many entries before a snapshot stay in the log for slow followers. They serve feeds
+   * too. Default 5,000.
+   */
   public B snapshotCatchUpEntries(long entries) {
     this.snapshotCatchUpEntries = atLeast(0, "snapshotCatchUpEntries", entries);
+    this.defaultFeedRetention = Duration.ZERO;
+    return self();
+  }
+
+  /**
+   * Sets for how long a command stays in the log, so that a feed can resume there; at least 0. That
+   * is the replicated time, and it holds across restarts. The {@link #snapshotCatchUpEntries} stay
+   * in any case, so a group with few commands has a much longer history.
+   *
+   * <p>{@link #maxLogBytes} takes precedence: a log that reaches half of that size loses up to
+   * three quarters of its history.
+   *
+   * <p>The default is 10 s, which covers a failover. It is 0 if you set {@code
+   * snapshotCatchUpEntries}. A foreign cluster has no time, and ignores this setting.
+   */
+  public B feedRetention(Duration retention) {
+    Objects.requireNonNull(retention, "retention");
+    Arguments.check(!retention.isNegative(), "feedRetention", retention, "at least 0");
+    this.feedRetention = retention;
     return self();
   }
 
@@ -308,8 +333,9 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
 
   /**
    * Opens a port for a {@link io.raftwire.raft.client.RaftClient} or any HTTP client, such as
-   * {@code RaftHttpClientPort.at("http://127.0.0.1:2379")}. It serves commands, queries and watches
-   * of all groups, wherever their replicas are, and nothing else. Default: none.
+   * {@code RaftHttpClientPort.at("http://127.0.0.1:2379")}. It serves commands, queries, watches
+   * and, if it allows them, feeds of all groups, wherever their replicas are, and nothing else.
+   * Default: none.
    */
   public B clientPort(ClientPort port) {
     this.clientPort = Objects.requireNonNull(port, "port");
@@ -399,6 +425,7 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
         snapshotCount,
         minSnapshotInterval,
         snapshotCatchUpEntries,
+        Objects.requireNonNullElse(feedRetention, defaultFeedRetention),
         maxLogBytes,
         snapshots,
         threads,

@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A crash loses this member's results of the commands that the store made durable by itself. If
  * no other member has them, a repeated request id fails with {@link
- * RequestException.Reason#RESULT_UNAVAILABLE}, and is not applied again.
+ * RequestException.Reason#RESULT_UNAVAILABLE}, and is not applied again. This member then also
+ * serves no feed up to the last of those commands, because it does not know which of them were
+ * rejected.
  *
  * @param <C> the command type
  * @param <R> the result type

@@ -7,12 +7,16 @@ import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.RaftwireException;
 import io.raftwire.raft.CompactedException;
+import io.raftwire.raft.client.Applied;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.CommandTooLargeException;
+import io.raftwire.raft.client.Positioned;
+import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.spi.ForeignNode;
 import io.raftwire.raft.node.spi.LogAccess;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -144,6 +148,25 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
   <T> Mono<T> read(ReadConsistency consistency, Function<? super S, ? extends @Nullable T> query);
 
   /**
+   * Runs a query that sees each command that completed more than a max age before. This member
+   * proves that by its last exchange with the leader for such a read, on its own monotonic clock.
+   * If that is too old, the read is a linearizable one, and so fails without a leader.
+   *
+   * @param maxAge at least 0
+   * @throws IllegalArgumentException if the max age is negative
+   */
+  @CheckReturnValue
+  <T> Mono<T> readStale(Duration maxAge, Function<? super S, ? extends @Nullable T> query);
+
+  /**
+   * Reads linearizably, and returns the result with the state's position. {@link #applied(long)}
+   * from that position plus one has exactly the commands that the result lacks.
+   */
+  @CheckReturnValue
+  <T extends @Nullable Object> Mono<Positioned<T>> readWithPosition(
+      Function<? super S, ? extends T> query);
+
+  /**
    * Emits the value of a query now, and again when it changes. It works on any member:
    *
    * <pre>{@code
@@ -205,19 +228,25 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
   Flux<Applied<C, R>> applied();
 
   /**
-   * Returns the commands and deadlines that {@link #applied()} emits, from a position on, and
-   * continues with those that are applied later. They are read from the log on demand, so they have
-   * no results. The positions, terms and times are the same on every member.
+   * Returns this member's feed: the commands and deadlines that {@link #applied()} emits, from a
+   * position on, and then each new one. <b>It emits each once and in order, or it fails.</b> They
+   * are read from the log on demand, so they have no results. The positions, terms and times are
+   * the same on every member, so a subscriber can resume on any. The feed of a {@link RaftGroup}
+   * does that by itself.
    *
-   * <p>The flux fails with a {@link CompactedException} if this member no longer has the next
-   * command; read the state instead. That applies to commands that were compacted, or that many
-   * millions have followed, and to those that the snapshot or the durable state contained when this
-   * member started. Within {@code maxLogBytes}, the log is kept for a subscriber that lags by up to
-   * twice the commands that {@link #applied()} can queue. The flux fails with a {@link
-   * RequestException} unless the node is running.
+   * <p>A member keeps the commands of its {@linkplain AbstractRaftBuilder#feedRetention retention},
+   * also across restarts, but at most about 16 million. Within {@code maxLogBytes}, it also keeps
+   * them for a subscriber that lags by up to twice the commands that {@link #applied()} can queue.
+   * It has none from before a snapshot that it has received. After a crash, it has none up to the
+   * last one that a {@link DurableStateMachine} had stored since its last checkpoint.
    *
-   * @param fromPosition at least 1; usually {@link SlowSubscriberException#resumePosition}, or the
-   *     position of the last command that was processed plus one
+   * @param fromPosition at least 1; the position of the last command that was processed, or that of
+   *     {@link #readWithPosition}, plus one; or {@link SlowSubscriberException#resumePosition}
+   * @return never completes. Fails with a {@link CompactedException} if this member no longer has
+   *     the next command, or if the position is from another cluster, as after a restore or a
+   *     force; start again with {@link #readWithPosition}. Fails with a {@link RequestException}
+   *     like a {@link #watch}, so it is not silent on a member that has lost its cluster.
+   * @throws IllegalArgumentException if the position is below 1
    */
   @CheckReturnValue
   Flux<Applied<C, @Nullable Void>> applied(long fromPosition);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
+import io.raftwire.raft.client.Applied;
 import io.raftwire.raft.client.CommandRejectedException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the command type
  * @param <R> the result type
  */
-public interface StateMachine<C, R extends @Nullable Object> {
+public interface StateMachine<C, R extends @Nullable Object> extends Applied.Mirror<C> {
 
   /**
    * Applies a committed command. It must be deterministic: the same commands in the same order give
@@ -91,6 +92,21 @@ public interface StateMachine<C, R extends @Nullable Object> {
    * @throws Exception stops this node
    */
   void restore(Path snapshot) throws Exception;
+
+  /**
+   * Repeats a call of another instance, and flushes it; see {@link Applied#replay}. The node never
+   * calls this method, and there is no reason to override it.
+   */
+  @Override
+  default void mirror(Applied<? extends C, ?> call) throws Exception {
+    Context context = new Context(call.position(), call.term(), call.time(), false);
+    if (call.command().isPresent()) {
+      apply(call.command().get(), context);
+    } else {
+      onDeadline(context);
+    }
+    flush();
+  }
 
   /**
    * The place of a command or a deadline in the log.

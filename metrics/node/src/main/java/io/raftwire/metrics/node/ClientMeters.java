@@ -46,7 +46,7 @@ final class ClientMeters {
     meters.gaugeIfKnown(RaftwireMeter.CLIENT_USED, used, label(resource));
     meters.gaugeIfKnown(RaftwireMeter.CLIENT_LIMIT, () -> limit, label(resource));
     // Prometheus's rate() would miss the first failures of a counter that does not start at zero.
-    for (Kind kind : List.of(Kind.COMMAND, Kind.QUERY, Kind.WATCH)) {
+    for (Kind kind : List.of(Kind.COMMAND, Kind.QUERY, Kind.WATCH, Kind.FEED)) {
       for (Status status : Status.values()) {
         requests(kind, status);
       }

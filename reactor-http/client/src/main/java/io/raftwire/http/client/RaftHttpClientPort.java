@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.client;
 
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.util.NetUtil;
 import io.raftwire.CheckReturnValue;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
@@ -21,6 +23,7 @@ import io.raftwire.http.internal.server.Endpoint;
 import io.raftwire.http.internal.server.Listeners;
 import io.raftwire.http.internal.server.Quota;
 import io.raftwire.http.internal.server.ReceiveBudget;
+import io.raftwire.http.internal.server.Refusal;
 import io.raftwire.http.internal.server.RequestGuard;
 import io.raftwire.http.internal.server.Router;
 import io.raftwire.http.internal.server.TransportResources;
@@ -37,6 +40,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,14 +49,15 @@ import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.netty.http.server.HttpServerRequest;
 import reactor.util.context.ContextView;
 
 /**
- * Serves commands, queries and watches over HTTP, to a {@link RaftHttpConnector} or to {@code
- * curl}, and nothing else. Its event loops and its limits are separate from those of the peer port.
- * If other machines can reach it, it needs {@linkplain Builder#tls a secret or client
- * certificates}, or an {@link Authenticator}. Without an {@link ClientPort.Authorizer}, every
- * client that passes those may read and write all groups.
+ * Serves commands, queries, watches and, if allowed, feeds over HTTP, to a {@link
+ * RaftHttpConnector} or to {@code curl}, and nothing else. Its event loops and its limits are
+ * separate from those of the peer port. If other machines can reach it, it needs {@linkplain
+ * Builder#tls a secret or client certificates}, or an {@link Authenticator}. Without an {@link
+ * ClientPort.Authorizer}, every client that passes those may read and write all groups.
  *
  * <p>A certificate that has expired, or that reloaded files no longer trust, loses its exchanges
  * and watches within about a second. Credentials that the authenticator no longer accepts lose
@@ -101,6 +106,7 @@ public final class RaftHttpClientPort implements ClientPort {
   private final Authenticator authenticator;
   private final @Nullable Authorizer authorizer;
   private final boolean needsNoCertificate;
+  private final boolean allowFeeds;
   private final int maxConnections;
   private final int maxWatches;
   private final long memoryBytes;
@@ -119,6 +125,7 @@ public final class RaftHttpClientPort implements ClientPort {
     this.maxConnections = builder.maxConnections;
     this.authenticator = Objects.requireNonNullElse(builder.authenticator, byCertificate(tls));
     this.needsNoCertificate = builder.allowUnauthenticated || builder.authenticator != null;
+    this.allowFeeds = builder.allowFeeds;
     this.maxWatches = builder.maxWatches;
     this.memoryBytes = builder.memoryBytes;
     this.timeout = builder.timeout;
@@ -166,6 +173,11 @@ public final class RaftHttpClientPort implements ClientPort {
             .maxConnections(maxConnections);
     // Clients are behind NAT and proxies, so their certificates do not name their addresses.
     return tls == null ? config : config.tls(tls.withClientAddressVerification(false));
+  }
+
+  @Override
+  public boolean allowsFeeds() {
+    return allowFeeds;
   }
 
   @CheckReturnValue
@@ -221,10 +233,14 @@ public final class RaftHttpClientPort implements ClientPort {
     PeerRecorder recorder = config.recorder().unknownPeers(id);
     RequestGuard guard =
         new RequestGuard(config, () -> recorder, resources.connector(), PeerChannel.CLIENT);
+    Consumer<HttpServerRequest> check =
+        request -> {
+          guard.checkTrust(request);
+          refuseRebinding(request);
+        };
     Map<Endpoint, Endpoint.Handler> handlers =
         Stream.of(Endpoint.CLIENT, Endpoint.CLIENT_EXCHANGE)
-            .collect(
-                Collectors.toMap(at -> at, at -> new GroupHandler(at, gate, guard::checkTrust)));
+            .collect(Collectors.toMap(at -> at, at -> new GroupHandler(at, gate, check)));
     AtomicBoolean closing = new AtomicBoolean();
     Router router = new Router(resources, closing::get, guard, handlers);
     Listeners listeners = new Listeners(resources, guard);
@@ -255,6 +271,24 @@ public final class RaftHttpClientPort implements ClientPort {
               return new Listener(reached, close);
             })
         .onErrorResume(cause -> close.onErrorComplete().then(Mono.error(cause)));
+  }
+
+  /**
+   * Keeps web pages from the feeds of a port whose only protection is its loopback address. A page
+   * can point its own name there, and its GET then has no {@code Origin} that would be refused.
+   */
+  private void refuseRebinding(HttpServerRequest request) {
+    if (tls != null || needsNoCertificate || !request.uri().contains("/applied")) {
+      return;
+    }
+    String host = request.requestHeaders().get("Host", "localhost").replaceFirst(":\\d*$", "");
+    if (!host.equalsIgnoreCase("localhost")
+        && !host.equalsIgnoreCase(url.host())
+        && NetUtil.createByteArrayFromIpAddressString(host) == null) {
+      throw new Refusal(
+          HttpResponseStatus.FORBIDDEN,
+          "Host: another name (expected: localhost or an IP address, since the port has no authentication)");
+    }
   }
 
   private @Nullable String authenticate(
@@ -298,6 +332,7 @@ public final class RaftHttpClientPort implements ClientPort {
     private @Nullable Authorizer authorizer;
     private @Nullable Authenticator authenticator;
     private boolean allowUnauthenticated;
+    private boolean allowFeeds;
     private int maxConnections = Gate.defaultMaxConnections();
     private int maxWatches = Gate.defaultMaxWatches();
     private long memoryBytes;
@@ -354,7 +389,16 @@ public final class RaftHttpClientPort implements ClientPort {
       return this;
     }
 
-    /** Sets which requests are served; by default, all. */
+    /**
+     * Sets whether clients may subscribe to feeds. Default: false, because a feed shows the
+     * commands of all callers. The authorizer sees each feed as a request of the kind {@code FEED}.
+     */
+    public Builder allowFeeds(boolean allow) {
+      this.allowFeeds = allow;
+      return this;
+    }
+
+    /** Sets which requests are served; by default, all. Feeds also need {@link #allowFeeds}. */
     public Builder authorizer(Authorizer authorizer) {
       this.authorizer = Objects.requireNonNull(authorizer, "authorizer");
       return this;
@@ -371,8 +415,8 @@ public final class RaftHttpClientPort implements ClientPort {
     }
 
     /**
-     * Sets the limit of watches, above 0. The default is one per 32 KiB of heap, from 1,024 to
-     * 65,536.
+     * Sets the limit of watches and feeds together, above 0. The default is one per 32 KiB of heap,
+     * from 1,024 to 65,536.
      */
     public Builder maxWatches(int watches) {
       this.maxWatches = (int) positive("maxWatches", watches);

@@ -35,7 +35,7 @@ import reactor.util.context.ContextView;
  * applied that already. So a command names a recent index, which the first command of a group has
  * to request.
  *
- * <p>A stale query names the index of the session's latest result, so that it sees that command.
+ * <p>A stale query names the highest index that the session has seen, so it never goes back.
  */
 public final class ClientSession implements GroupService {
 
@@ -79,6 +79,9 @@ public final class ClientSession implements GroupService {
   private final Budget budget;
   private final SharedOutcome<Void> stopped = new SharedOutcome<>();
   private final Map<Long, Sequences> groups = new ConcurrentHashMap<>();
+  // For each group, the highest index of a result, a query or a page that the handles have
+  // received.
+  private final Map<Long, AtomicLong> seen = new ConcurrentHashMap<>();
   // The pending request for each group's index, which all its commands share.
   private final Map<Long, SharedOutcome<GroupResponse>> locating = new ConcurrentHashMap<>();
 
@@ -101,15 +104,26 @@ public final class ClientSession implements GroupService {
   /** {@inheritDoc} All subscriptions to one result are the same command. */
   @Override
   public Flux<GroupResponse> exchange(GroupRequest request) {
-    if (request.kind() == Kind.QUERY && request.consistency().equals("stale")) {
-      return Flux.defer(() -> router.exchange(request.withMinIndex(written(request.group()))));
+    if (needsNumber(request)) {
+      return new Command(request).flux();
     }
-    return needsNumber(request) ? new Command(request).flux() : router.exchange(request);
+    Flux<GroupResponse> responses =
+        request.isStale()
+            ? Flux.defer(() -> router.exchange(request.withMinIndex(seen(request.group()))))
+            : router.exchange(request);
+    return responses.doOnNext(response -> see(request.group(), response));
   }
 
-  private long written(long group) {
-    Sequences known = groups.get(group);
-    return known == null ? 0 : known.written.get();
+  private long seen(long group) {
+    AtomicLong index = seen.get(group);
+    return index == null ? 0 : index.get();
+  }
+
+  private void see(long group, GroupResponse response) {
+    if (response.isOk() && response.index() > seen(group)) {
+      seen.computeIfAbsent(group, none -> new AtomicLong())
+          .accumulateAndGet(response.index(), Math::max);
+    }
   }
 
   /** Sends the commands of one group so that they are applied in order, and signals the results. */
@@ -205,8 +219,6 @@ public final class ClientSession implements GroupService {
     // The commands whose outcome may still be needed, and whether an attempt is running.
     // They are added in the order of their numbers.
     private final Map<Long, Boolean> open = new LinkedHashMap<>();
-    // The highest index among the results that the handles have received.
-    final AtomicLong written = new AtomicLong();
     private long last;
     private long index;
     private long indexAt;
@@ -305,10 +317,7 @@ public final class ClientSession implements GroupService {
     }
 
     private synchronized GroupResponse finish(GroupResponse response) {
-      Sequences known = groups.get(request.group());
-      if (known != null && response.isOk()) {
-        known.written.accumulateAndGet(response.index(), Math::max);
-      }
+      see(request.group(), response);
       attempt = isFinal(response.status()) ? attempt : null;
       return response;
     }

@@ -4,24 +4,30 @@ package io.raftwire.raft.client.internal;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.RaftwireException;
+import io.raftwire.group.FeedEvent;
 import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupService;
+import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.client.AccessDeniedException;
+import io.raftwire.raft.client.Applied;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.CommandTooLargeException;
 import io.raftwire.raft.client.InvalidRequestIdException;
+import io.raftwire.raft.client.Positioned;
 import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.client.RequestIdReusedException;
 import io.raftwire.raft.client.UnknownGroupException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
@@ -112,10 +118,33 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
           case LEASE -> "lease";
           case STALE -> "stale";
         };
-    Objects.requireNonNull(query, "query");
-    return singleResponse(exchange(Kind.QUERY, codecs.queries(), query, name, ""))
-        .mapNotNull(response -> decode(codecs.values(), response, false))
+    return query(name, query).mapNotNull(this::value).onErrorStop();
+  }
+
+  @Override
+  public Mono<V> readStale(Duration maxAge, Q query) {
+    if (maxAge.isNegative()) {
+      throw new IllegalArgumentException("maxAge: " + maxAge + " (expected: >= 0)");
+    }
+    String name = "stale-" + TimeUnit.MILLISECONDS.convert(maxAge) + "ms";
+    return query(name, query).mapNotNull(this::value).onErrorStop();
+  }
+
+  @Override
+  @SuppressWarnings("NullAway") // The value is null only if V allows that.
+  public Mono<Positioned<V>> readWithPosition(Q query) {
+    return query("positioned", query)
+        .map(response -> new Positioned<V>(response.position(), value(response)))
         .onErrorStop();
+  }
+
+  private Mono<GroupResponse> query(String consistency, Q query) {
+    Objects.requireNonNull(query, "query");
+    return singleResponse(exchange(Kind.QUERY, codecs.queries(), query, consistency, ""));
+  }
+
+  private @Nullable V value(GroupResponse response) {
+    return decode(codecs.values(), response, false);
   }
 
   // For a constant, such as a refusal, publishOn relies on the scheduler to cancel its task. A
@@ -135,8 +164,28 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
         .onBackpressureLatest()
         // Each replica starts with the present value, which the subscriber may have already.
         .distinctUntilChanged(response -> response.isOk() ? response.body() : response)
-        .mapNotNull(response -> decode(codecs.values(), response, false))
+        .mapNotNull(this::value)
         .onErrorStop();
+  }
+
+  @Override
+  public Flux<Applied<C, @Nullable Void>> applied(long fromPosition) {
+    Feeds.checkStart(fromPosition);
+    return service
+        .exchange(GroupRequest.of(Kind.FEED, id, ByteString.EMPTY).withPosition(fromPosition))
+        .hide()
+        // The next page travels while the subscriber works on this one.
+        .publishOn(results, 1)
+        .concatMap(DefaultRaftGroup::events, 0)
+        .concatMapDelayError(event -> OrderedCommands.inTurn(event, results), false, 0)
+        .map(event -> Feeds.decode(event, codecs.commands()))
+        .onErrorStop();
+  }
+
+  private static Flux<FeedEvent> events(GroupResponse page) {
+    return page.isOk()
+        ? Flux.fromIterable(FeedEvent.decode(Objects.requireNonNull(page.body())))
+        : Flux.error(toException(page));
   }
 
   private <T> Flux<GroupResponse> exchange(
@@ -204,6 +253,7 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
       case INVALID -> new IllegalArgumentException(message);
       case TOO_LARGE -> new CommandTooLargeException(message);
       case UNKNOWN_GROUP -> new UnknownGroupException(message);
+      case COMPACTED -> new CompactedException(failure.index(), failure.position(), message);
       default -> general;
     };
   }

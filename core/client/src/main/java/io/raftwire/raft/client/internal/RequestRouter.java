@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;
@@ -34,6 +34,9 @@ import reactor.util.context.Context;
  * <p>A process that is slow keeps its request, because a second copy would add to an overload. An
  * attempt is given up only if its connection fails, or if a ping shows that the process is cut off
  * from its cluster. A request has no timer: one periodic sweep expires and resumes all of them.
+ *
+ * <p>Each attempt of a feed starts after the last page that was emitted. The processes keep
+ * different amounts of history, so a feed asks all of them before it reports its position as gone.
  */
 public final class RequestRouter implements GroupService {
 
@@ -54,6 +57,11 @@ public final class RequestRouter implements GroupService {
      * Returns whether only live processes are listed. If not, a URL must respond to a ping first.
      */
     default boolean areLive() {
+      return false;
+    }
+
+    /** Returns whether a running watch or feed moves to a better URL once that is up. */
+    default boolean movesStreams() {
       return false;
     }
   }
@@ -88,11 +96,7 @@ public final class RequestRouter implements GroupService {
 
   @Override
   public Flux<GroupResponse> exchange(GroupRequest request) {
-    Consumer<FluxSink<GroupResponse>> call = sink -> new Call(request, sink).start();
-    // Only the values of a watch can race with its end, and so need a sink that serializes them.
-    return request.kind() == Kind.WATCH
-        ? Flux.create(call, FluxSink.OverflowStrategy.LATEST)
-        : Flux.push(call, FluxSink.OverflowStrategy.LATEST);
+    return request.kind().responses(sink -> new Call(request, sink).start());
   }
 
   /** Fails the later requests, and leaves the pending ones to {@link #close} or the next sweep. */
@@ -164,7 +168,7 @@ public final class RequestRouter implements GroupService {
    * while its subscriber has no demand. It calls neither a process nor its sink under its lock.
    */
   private final class Call {
-    private final GroupRequest request;
+    private volatile GroupRequest request;
     private final FluxSink<GroupResponse> sink;
     private final long createdAt = now();
 
@@ -178,7 +182,10 @@ public final class RequestRouter implements GroupService {
     private boolean indeterminate;
     private boolean hostOverloaded;
     private String problem = "";
-    // Whether the present attempt is a watch that has emitted a value, and so has no deadline.
+    // The processes that cannot serve a feed's next page, and the last one's reason.
+    private volatile List<Destination> lacking = List.of();
+    private @Nullable GroupResponse lack;
+    // Whether the present attempt is a stream that has emitted a value, and so has no deadline.
     private boolean watching;
     private boolean done;
 
@@ -190,7 +197,7 @@ public final class RequestRouter implements GroupService {
     void start() {
       add(this);
       sink.onDispose(this::dispose);
-      if (request.kind() == Kind.WATCH) {
+      if (request.kind().isStream()) {
         sink.onRequest(this::demand);
       } else {
         demand(1);
@@ -245,13 +252,26 @@ public final class RequestRouter implements GroupService {
       } else if (running == null) {
         proceed();
       } else if (running.to.isCutOffAfter(running.startedAt + pingNanos)) {
-        abandon(running);
+        abandon(running, "is cut off or stopping");
+      } else if (hasBetterDestination(running, now)) {
+        abandon(running, "is not the nearest process");
       } else if (now - running.startedAt >= pingNanos) {
         running.to.ping(pingNanos);
       }
     }
 
-    private void abandon(Attempt running) {
+    // The better process may refuse the group, so a stream tries it only once per timeout.
+    private boolean hasBetterDestination(Attempt running, long now) {
+      if (!request.kind().isStream()
+          || !destinations.movesStreams()
+          || now - running.startedAt < timeout.toNanos()) {
+        return false;
+      }
+      Destination best = choose(List.of());
+      return best != null && !best.equals(running.to);
+    }
+
+    private void abandon(Attempt running, String why) {
       synchronized (this) {
         // The next attempt's first value could overtake the one that is being emitted.
         if (running.emitting) {
@@ -260,7 +280,7 @@ public final class RequestRouter implements GroupService {
         running.abandoned = true;
       }
       running.dispose();
-      conclude(running, GroupResponse.failure(Status.NO_LEADER, true, "is cut off or stopping"));
+      conclude(running, GroupResponse.failure(Status.NO_LEADER, true, why));
     }
 
     /** Starts an attempt if there is none, and one is due. */
@@ -279,7 +299,7 @@ public final class RequestRouter implements GroupService {
       }
       if (to != null) {
         send(new Attempt(this, to, excluded));
-      } else if (isClosed() || request.retried() || isDenied(false)) {
+      } else if (isClosed() || request.retried() || isDenied(false) || allLack()) {
         fail();
       }
     }
@@ -294,6 +314,9 @@ public final class RequestRouter implements GroupService {
       boolean anyUp = false;
       for (PeerUrl url : urls()) {
         Destination endpoint = endpoint(url);
+        if (lacking.contains(endpoint)) {
+          continue;
+        }
         if (!endpoint.is(Status.OK)) {
           endpoint.ping(0);
         }
@@ -308,6 +331,11 @@ public final class RequestRouter implements GroupService {
         }
       }
       return anyUp ? null : cutOff;
+    }
+
+    private boolean allLack() {
+      return !lacking.isEmpty()
+          && urls().stream().map(RequestRouter.this::endpoint).allMatch(lacking::contains);
     }
 
     /**
@@ -347,7 +375,7 @@ public final class RequestRouter implements GroupService {
       if (leader != 0 && !leader.equals(leaders.get(request.group()))) {
         leaders.put(request.group(), leader);
       }
-      if (!response.isOk() || request.kind() != Kind.WATCH) {
+      if (!response.isOk() || !request.kind().isStream()) {
         conclude(from, response);
         return;
       }
@@ -358,6 +386,11 @@ public final class RequestRouter implements GroupService {
         }
         from.emitting = true;
         watching = true;
+        if (request.kind() == Kind.FEED) {
+          request = request.withPosition(response.position() + 1);
+          lacking = List.of();
+          lack = null;
+        }
         more = demand == Long.MAX_VALUE || --demand > 0;
       }
       sink.next(response);
@@ -378,11 +411,16 @@ public final class RequestRouter implements GroupService {
         }
         attempt = null;
         indeterminate |= response.indeterminate() && request.kind() == Kind.COMMAND;
-        // A replica terminates a watch with a timeout once it lags.
-        if (status == Status.NO_LEADER
+        if (request.kind() == Kind.FEED
+            && (status == Status.COMPACTED || status == Status.REJECTED)) {
+          restartIfWatching();
+          lacking = Stream.concat(lacking.stream(), Stream.of(from.to)).toList();
+          lack = response;
+        } else if (status == Status.NO_LEADER
             || status == Status.NOT_RUNNING
             || status == Status.HOST_OVERLOADED
             || (status == Status.FORBIDDEN && request.kind() == Kind.PING)
+            // A replica terminates a stream with a timeout once it lags.
             || (watching && status == Status.TIMEOUT)) {
           prepareNext(from, response);
         } else {
@@ -408,15 +446,21 @@ public final class RequestRouter implements GroupService {
       proceed();
     }
 
-    private void prepareNext(Attempt from, GroupResponse failure) {
-      tried = new ArrayList<>(watching ? List.of() : from.excluded);
-      tried.add(from.to);
+    private void restartIfWatching() {
       if (watching) {
         watching = false;
+        tried = List.of();
         deadline = now() + timeout.toNanos();
         failures = 0;
         problem = "";
       }
+    }
+
+    private void prepareNext(Attempt from, GroupResponse failure) {
+      List<Destination> excluded = new ArrayList<>(watching ? List.of() : from.excluded);
+      excluded.add(from.to);
+      restartIfWatching();
+      tried = excluded;
       // A replica's condition explains more than a process that has none.
       if (failure.status() != Status.NOT_RUNNING || problem.isEmpty()) {
         problem = from.to.url + ": " + failure.message();
@@ -441,13 +485,18 @@ public final class RequestRouter implements GroupService {
       } else if (state != null && state.status() == Status.HOST_OVERLOADED) {
         status = Status.HOST_OVERLOADED;
       }
+      boolean allLack = allLack();
       GroupResponse failure;
       synchronized (this) {
         if (done) {
           return;
         }
         done = true;
-        failure = failure(hostOverloaded ? Status.HOST_OVERLOADED : status, why);
+        // Until the deadline, a process that is down or not ready may still have the position.
+        failure =
+            lack != null && (allLack || now() - deadline >= 0)
+                ? lack
+                : failure(hostOverloaded ? Status.HOST_OVERLOADED : status, why);
       }
       complete(failure);
     }

@@ -141,6 +141,7 @@ public final class TestReplica implements Environment, NodeRecorder {
             1000,
             Duration.ZERO,
             100,
+            Duration.ZERO,
             64 << 20,
             1,
             1,

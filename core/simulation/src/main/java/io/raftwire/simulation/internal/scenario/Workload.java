@@ -9,7 +9,7 @@ import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.client.RequestException;
-import io.raftwire.raft.node.Applied;
+import io.raftwire.raft.client.Applied;
 import io.raftwire.raft.node.BackupInfo;
 import io.raftwire.raft.node.SlowSubscriberException;
 import io.raftwire.simulation.internal.check.History;

@@ -133,7 +133,7 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
       ready.add(call);
     }
     sink.onCancel(call::cancel);
-    if (call.kind == Kind.WATCH) {
+    if (call.kind.isStream()) {
       sink.onRequest(call::demand);
     }
     wake();
@@ -288,7 +288,7 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
     List<Call> watches;
     synchronized (this) {
       retired = true;
-      watches = calls.values().stream().filter(call -> call.kind == Kind.WATCH).toList();
+      watches = calls.values().stream().filter(call -> call.kind.isStream()).toList();
     }
     watches.stream().filter(Call::cancel).forEach(call -> call.complete(GroupProtocol.EXPIRED));
   }
@@ -450,9 +450,8 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
     Call call = find(id);
     if (call == null) {
       return;
-    } else if (call.kind == Kind.WATCH && response.isOk()) {
-      call.sink.next(response);
-      call.received();
+    } else if (call.kind.isStream() && response.isOk()) {
+      call.receive(response);
       return;
     }
     // Behind a load balancer or a shared name, only another connection can reach another host.
@@ -472,7 +471,7 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
         close(new RaftwireException("the connection must not return to the pool"));
       }
     }
-    call.complete(response);
+    call.complete(call.explain(response));
     // The server works on the subscribers' next requests while the other responses are signalled.
     // Otherwise all requests would form one batch, and each process would wait for the other.
     if (isHalfUnsent()) {
@@ -499,6 +498,7 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
   private final class Call {
     final long id;
     final Kind kind;
+    final String consistency;
     final FluxSink<GroupResponse> sink;
     final Runnable onCarried;
     @Nullable GroupRequest unsent;
@@ -510,6 +510,7 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
       this.onCarried = onCarried;
       this.id = id;
       this.kind = request.kind();
+      this.consistency = request.consistency();
       this.unsent = request;
       this.sink = sink;
     }
@@ -532,12 +533,44 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
       askIfWanted();
     }
 
-    void received() {
+    /** Names the cause if a host of release 0.1.0 has refused a request that it does not know. */
+    GroupResponse explain(GroupResponse response) {
+      boolean bounded = consistency.startsWith("stale-");
+      boolean unknown =
+          response.status() == Status.INVALID
+              && (kind == Kind.FEED || bounded || consistency.equals("positioned"))
+              && response.message().matches("(flags|consistency): .*");
+      if (!unknown) {
+        return response;
+      }
+      String lacks = kind == Kind.FEED ? "feeds" : bounded ? "readStale" : "readWithPosition";
+      return GroupResponse.failure(
+          Status.REJECTED,
+          false,
+          "the host runs a release of Raftwire without " + lacks + "; upgrade the hosts");
+    }
+
+    void receive(GroupResponse value) {
+      // Without duplex, the host cannot wait for demand. A watch then skips values, but a feed has
+      // to resume later.
+      if (kind == Kind.FEED && !isAsked()) {
+        if (cancel()) {
+          complete(GroupResponse.failure(Status.NOT_RUNNING, false, "resume the feed"));
+        }
+        return;
+      }
+      sink.next(value);
       synchronized (ClientExchange.this) {
         demand = Math.max(0, demand - 1);
         asked = false;
       }
       askIfWanted();
+    }
+
+    private boolean isAsked() {
+      synchronized (ClientExchange.this) {
+        return asked;
+      }
     }
 
     private void askIfWanted() {

@@ -51,7 +51,10 @@ final class Frames {
 
   // The type of a request is this plus the position of its kind.
   private static final int FIRST_REQUEST = 16;
-  private static final List<Kind> KINDS = List.of(Kind.values());
+  // A feed is a watch with a flag. A host without feeds refuses that, whereas an unknown type would
+  // make it close the connection under all other requests.
+  private static final List<Kind> KINDS =
+      List.of(Kind.PING, Kind.LOCATE, Kind.COMMAND, Kind.QUERY, Kind.WATCH, Kind.CLOSE);
   private static final List<Status> STATUSES = List.of(Status.values());
 
   // The flags of a request.
@@ -60,14 +63,16 @@ final class Frames {
   private static final int HAS_AFTER = 4;
   private static final int HAS_MIN_INDEX = 8;
   private static final int HAS_VERSION = 16;
+  private static final int IS_FEED = 32;
   private static final int KNOWN_FLAGS =
-      RETRIED | HAS_SESSION | HAS_AFTER | HAS_MIN_INDEX | HAS_VERSION;
+      RETRIED | HAS_SESSION | HAS_AFTER | HAS_MIN_INDEX | HAS_VERSION | IS_FEED;
   private static final int MAX_SHARED_HEAD_BYTES = 256;
 
   // The flags of a response.
   private static final int INDETERMINATE = 1;
   private static final int HAS_BODY = 2;
   private static final int HAS_CLUSTER = 4;
+  private static final int HAS_POSITION = 8;
 
   private Frames() {}
 
@@ -83,7 +88,8 @@ final class Frames {
   }
 
   static ByteString write(ByteBuf out, long id, GroupRequest request) {
-    int start = begin(out, FIRST_REQUEST + KINDS.indexOf(request.kind()), id);
+    boolean feed = request.kind() == Kind.FEED;
+    int start = begin(out, FIRST_REQUEST + KINDS.indexOf(feed ? Kind.WATCH : request.kind()), id);
     Session session = request.session();
     long after = session == null ? 0 : session.after();
     out.writeByte(
@@ -91,7 +97,8 @@ final class Frames {
             | (session != null ? HAS_SESSION : 0)
             | (after != 0 ? HAS_AFTER : 0)
             | (request.minIndex() != 0 ? HAS_MIN_INDEX : 0)
-            | (request.applicationVersion() != 0 ? HAS_VERSION : 0));
+            | (request.applicationVersion() != 0 ? HAS_VERSION : 0)
+            | (feed ? IS_FEED : 0));
     out.writeLong(request.group()).writeLong(request.cluster());
     if (session != null) {
       out.writeLong(session.id()).writeLong(session.sequence());
@@ -119,8 +126,12 @@ final class Frames {
     out.writeByte(
         (response.indeterminate() ? INDETERMINATE : 0)
             | (response.body() != null ? HAS_BODY : 0)
-            | (cluster != null ? HAS_CLUSTER : 0));
+            | (cluster != null ? HAS_CLUSTER : 0)
+            | (response.position() != 0 ? HAS_POSITION : 0));
     out.writeLong(response.index()).writeLong(response.leader());
+    if (response.position() != 0) {
+      out.writeLong(response.position());
+    }
     if (cluster != null) {
       out.writeLong(cluster.id());
       writeMap(out, cluster.urls());
@@ -167,6 +178,10 @@ final class Frames {
         throw new IllegalArgumentException(
             "flags: " + flags + " (expected: 0 to " + KNOWN_FLAGS + ")");
       }
+      boolean feed = (flags & IS_FEED) != 0;
+      if (feed && kind != Kind.WATCH) {
+        throw new IllegalArgumentException("flags: " + flags + " (expected: 32 only in a WATCH)");
+      }
       long group = in.getLong();
       long cluster = in.getLong();
       Session session =
@@ -180,7 +195,7 @@ final class Frames {
       String requestId = readText(in);
       Map<String, String> trace = GroupProtocol.trace(readMap(in));
       return new GroupRequest(
-          kind,
+          feed ? Kind.FEED : kind,
           group,
           rest(payload, in),
           consistency,
@@ -209,6 +224,7 @@ final class Frames {
       int flags = in.get();
       long index = in.getLong();
       long leader = in.getLong();
+      long position = (flags & HAS_POSITION) == 0 ? 0 : in.getLong();
       Cluster cluster = null;
       if ((flags & HAS_CLUSTER) != 0) {
         long id = in.getLong();
@@ -217,7 +233,8 @@ final class Frames {
         cluster = new Cluster(id, urls);
       }
       ByteString body = (flags & HAS_BODY) == 0 ? null : rest(payload, in);
-      return new GroupResponse(status, (flags & INDETERMINATE) != 0, body, index, leader, cluster);
+      return new GroupResponse(
+          status, (flags & INDETERMINATE) != 0, body, index, leader, cluster, position);
     } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
       throw new IllegalArgumentException("response: truncated, or with an unknown status", e);
     }

@@ -115,7 +115,7 @@ public record Gate(
 
   /** Records the first response to a request. Returns whether the authorizer sees its kind. */
   boolean record(Kind kind, Status status) {
-    boolean authorized = kind == Kind.COMMAND || kind == Kind.QUERY || kind == Kind.WATCH;
+    boolean authorized = kind.needsAuthorization();
     if (authorized) {
       recorder.request(kind, status);
     }
@@ -178,7 +178,7 @@ public record Gate(
     /** Serves a request. It emits a failure instead of an error, or of completing without one. */
     Flux<GroupResponse> exchange(GroupRequest request) {
       GroupService own = service;
-      if (request.kind() != Kind.WATCH) {
+      if (!request.kind().isStream()) {
         return serve(own, request);
       }
       Object charged = holder;
@@ -227,7 +227,7 @@ public record Gate(
   static Flux<GroupResponse> serve(GroupService service, GroupRequest request) {
     Flux<GroupResponse> responses = Flux.defer(() -> service.exchange(request));
     Mono<GroupResponse> missing = Mono.error(() -> new IllegalStateException("no response"));
-    return (request.kind() == Kind.WATCH
+    return (request.kind().isStream()
             ? responses.concatWith(missing).takeUntil(response -> !response.isOk())
             : responses.switchIfEmpty(missing))
         .onErrorResume(

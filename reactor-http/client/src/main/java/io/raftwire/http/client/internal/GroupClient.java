@@ -84,10 +84,7 @@ public final class GroupClient implements GroupConnector {
 
   @Override
   public Flux<GroupResponse> exchange(PeerUrl url, GroupRequest request) {
-    // Only the values of a watch can race with its end, and so need a sink that serializes them.
-    return request.kind() == Kind.WATCH
-        ? Flux.create(sink -> admit(url, request, sink), FluxSink.OverflowStrategy.LATEST)
-        : Flux.push(sink -> admit(url, request, sink), FluxSink.OverflowStrategy.LATEST);
+    return request.kind().responses(sink -> admit(url, request, sink));
   }
 
   private void admit(PeerUrl url, GroupRequest request, FluxSink<GroupResponse> sink) {

@@ -4,6 +4,7 @@ package io.raftwire.http.client.internal;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -31,6 +32,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -52,6 +54,7 @@ public final class GroupHandler implements Endpoint.Handler {
 
   // A keepalive is an empty line among the values of a watch.
   private static final GroupResponse KEEPALIVE = GroupResponse.ok(null);
+  private static final GroupResponse FEED_KEEPALIVE = GroupResponse.ok(ServerSentEvents.KEEPALIVE);
 
   private static final int CHECKS_PER_TIMEOUT = 5;
   // A shorter grace period would fail a slow upload that has begun just before the max age.
@@ -188,9 +191,11 @@ public final class GroupHandler implements Endpoint.Handler {
           .next()
           .flatMap(one -> send(one, "text/plain", response));
     }
-    String type = kind == Kind.LOCATE ? "text/plain" : contentType(request, List.of(JSON, BINARY));
+    String type =
+        method.equals(HttpMethod.GET) ? "text/plain" : contentType(request, List.of(JSON, BINARY));
     Gate.Caller caller = gate.admit(body.channel(), authorization);
     body.chargeTo(caller.owner);
+    boolean feed = kind == Kind.FEED;
     return body.readAll()
         // A stall is the network's fault. After a 400, the sender would not try again.
         .onErrorMap(
@@ -203,7 +208,8 @@ public final class GroupHandler implements Endpoint.Handler {
             bytes -> {
               Flux<GroupResponse> responses =
                   caller
-                      .exchange(head.withBody(UnsafeByteOperations.unsafeWrap(bytes)))
+                      .exchange(feed ? head : head.withBody(UnsafeByteOperations.unsafeWrap(bytes)))
+                      .map(one -> feed ? ServerSentEvents.events(one) : one)
                       .map(one -> fit(one, kind, body.channel()))
                       .index(
                           (position, one) -> {
@@ -212,14 +218,16 @@ public final class GroupHandler implements Endpoint.Handler {
                             }
                             return one;
                           });
-              if (kind != Kind.WATCH) {
+              if (!kind.isStream()) {
                 return responses.next().flatMap(one -> send(one, type, response));
               }
               // An anonymous client has nothing that could expire, and curl would not resume.
               Duration limit = caller.isAnonymous(authorization) ? null : maxAge;
               return supervise(
-                  watch(
+                  stream(
                       limit == null ? responses : expiring(responses, limit),
+                      feed ? FEED_KEEPALIVE : KEEPALIVE,
+                      one -> feed ? sendEvents(one, request, response) : sendLine(one, response),
                       body.channel(),
                       response),
                   request,
@@ -269,16 +277,19 @@ public final class GroupHandler implements Endpoint.Handler {
         .then();
   }
 
-  private Mono<Void> watch(
-      Flux<GroupResponse> values, Channel channel, HttpServerResponse response) {
+  private Mono<Void> stream(
+      Flux<GroupResponse> values,
+      GroupResponse keepalive,
+      Function<GroupResponse, Mono<Void>> send,
+      Channel channel,
+      HttpServerResponse response) {
     // One write at a time, and no prefetch: a value that waits for the client would not be charged.
-    Mono<Void> written =
-        values.takeUntil(one -> !one.isOk()).concatMap(one -> sendLine(one, response), 0).then();
+    Mono<Void> written = values.takeUntil(one -> !one.isOk()).concatMap(send, 0).then();
     Mono<Void> keepalives =
         Flux.interval(gate.timeout(), TransportThreads.TIMER)
             .onBackpressureDrop()
             .filter(tick -> response.hasSentHeaders())
-            .concatMap(tick -> sendLine(KEEPALIVE, response), 0)
+            .concatMap(tick -> send.apply(keepalive), 0)
             .then();
     return Mono.firstWithSignal(keepalives, written)
         // The status is sent already, so only the missing last chunk can report the failure.
@@ -288,17 +299,34 @@ public final class GroupHandler implements Endpoint.Handler {
   }
 
   private Mono<Void> sendLine(GroupResponse one, HttpServerResponse response) {
-    if (!response.hasSentHeaders()) {
-      if (!one.isOk()) {
+    return response.hasSentHeaders() || one.isOk()
+        ? sendChunk(GroupProtocol.line(one), "application/x-ndjson", response)
+        : send(one, "", response);
+  }
+
+  private Mono<Void> sendEvents(
+      GroupResponse one, HttpServerRequest request, HttpServerResponse response) {
+    boolean first = !response.hasSentHeaders();
+    if (first) {
+      // A cache could otherwise store a 410, or pass one principal's feed to another.
+      response.header(HttpHeaderNames.CACHE_CONTROL, "no-store");
+      if (!one.isOk() && !ServerSentEvents.staysInStream(one, request.requestHeaders())) {
         return send(one, "", response);
       }
+    }
+    ByteBuf text = Unpooled.wrappedBuffer(ServerSentEvents.text(one, first).asReadOnlyByteBuffer());
+    return sendChunk(text, ServerSentEvents.MEDIA_TYPE, response);
+  }
+
+  private Mono<Void> sendChunk(ByteBuf chunk, String type, HttpServerResponse response) {
+    if (!response.hasSentHeaders()) {
       response
           .header(GroupProtocol.STATUS, Status.OK.name())
           .header(GroupProtocol.KEEPALIVE, Long.toString(gate.timeout().toMillis()))
           .header(GroupProtocol.NO_BUFFERING, "no")
-          .header(HttpHeaderNames.CONTENT_TYPE, "application/x-ndjson");
+          .header(HttpHeaderNames.CONTENT_TYPE, type);
     }
     // Not a Mono, which Reactor Netty would send as the whole body.
-    return response.send(Flux.just(GroupProtocol.line(one))).then();
+    return response.send(Flux.just(chunk)).then();
   }
 }

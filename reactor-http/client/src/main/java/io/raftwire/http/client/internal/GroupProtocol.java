@@ -55,7 +55,7 @@ final class GroupProtocol {
       GroupResponse.failure(
           GroupResponse.Status.NOT_RUNNING,
           false,
-          "the connection has reached its max age; resume the watch");
+          "the connection has reached its max age; resume the watch or the feed");
 
   private static final String REQUEST_ID = "Idempotency-Key";
   private static final String SESSION = "Raftwire-Session";
@@ -65,10 +65,13 @@ final class GroupProtocol {
   private static final String RETRIED = "Raftwire-Retried";
   private static final String INDEX = "Raftwire-Index";
   private static final String LEADER = "Raftwire-Leader";
+  private static final String POSITION = "Raftwire-Position";
+  private static final String LAST_EVENT_ID = "Last-Event-ID";
 
   private static final Pattern TARGET =
       Pattern.compile(
-          "/(?:groups/(-?[0-9]+)(?:/(commands|watch|queries)(?:\\?consistency=([\\w%+.*-]*))?)?)?");
+          "/(?:groups/(-?[0-9]+)(?:/(commands|watch|queries|applied)"
+              + "(?:\\?consistency=([\\w%+.*-]*)|\\?from=([\\w%+.*-]*))?)?)?");
 
   // Spelled as the propagators of tracers look them up.
   private static final List<String> TRACE_HEADERS =
@@ -90,7 +93,9 @@ final class GroupProtocol {
   // ---- requests ---------------------------------------------------------------------------------
 
   static HttpMethod method(Kind kind) {
-    return kind == Kind.PING || kind == Kind.LOCATE ? HttpMethod.GET : HttpMethod.POST;
+    return kind == Kind.PING || kind == Kind.LOCATE || kind == Kind.FEED
+        ? HttpMethod.GET
+        : HttpMethod.POST;
   }
 
   /** Returns the kind of request at a target, or null if the target is unknown. */
@@ -104,6 +109,7 @@ final class GroupProtocol {
       case "commands" -> Kind.COMMAND;
       case "queries" -> Kind.QUERY;
       case "watch" -> Kind.WATCH;
+      case "applied" -> Kind.FEED;
       default -> path.group(1) == null ? Kind.PING : Kind.LOCATE;
     };
   }
@@ -115,10 +121,12 @@ final class GroupProtocol {
    */
   static GroupRequest readHead(String target, HttpHeaders headers) {
     Matcher path = TARGET.matcher(target);
-    if (!path.matches() || (path.group(3) != null && !"queries".equals(path.group(2)))) {
+    if (!path.matches()
+        || (path.group(3) != null && !"queries".equals(path.group(2)))
+        || (path.group(4) != null && !"applied".equals(path.group(2)))) {
       throw new Refusal(
           HttpResponseStatus.NOT_FOUND,
-          "target: %s (expected: /groups/{id} and /commands, /queries[?consistency=...] or /watch)"
+          "target: %s (expected: /groups/{id} and /commands, /queries[?consistency=...], /watch or /applied[?from=...])"
               .formatted(Failures.printable(target)));
     }
     Kind kind = kind(path);
@@ -127,20 +135,41 @@ final class GroupProtocol {
     String cluster = header(headers, CLUSTER);
     String minIndex = header(headers, MIN_INDEX);
     String version = header(headers, VERSION);
-    return new GroupRequest(
-        kind,
-        kind == Kind.PING ? 0 : parse("group", path.group(1), Long::valueOf, "a 64-bit number"),
-        ByteString.EMPTY,
-        Objects.requireNonNullElse(path.group(3), ""),
-        minIndex == null ? 0 : parse(MIN_INDEX, minIndex, Long::valueOf, "a 64-bit number"),
-        id == null ? "" : parse(REQUEST_ID, id, GroupProtocol::requestId, "percent-encoded UTF-8"),
-        session == null
-            ? null
-            : parse(SESSION, session, GroupProtocol::session, "four or five numbers"),
-        cluster == null ? 0 : parse(CLUSTER, cluster, GroupProtocol::hex, "a hexadecimal id"),
-        "true".equals(header(headers, RETRIED)),
-        trace(headers::get),
-        version == null ? 0 : parse(VERSION, version, Integer::valueOf, "a 32-bit number"));
+    GroupRequest request =
+        new GroupRequest(
+            kind,
+            kind == Kind.PING ? 0 : parse("group", path.group(1), Long::valueOf, "a 64-bit number"),
+            ByteString.EMPTY,
+            Objects.requireNonNullElse(path.group(3), ""),
+            minIndex == null ? 0 : parse(MIN_INDEX, minIndex, Long::valueOf, "a 64-bit number"),
+            id == null
+                ? ""
+                : parse(REQUEST_ID, id, GroupProtocol::requestId, "percent-encoded UTF-8"),
+            session == null
+                ? null
+                : parse(SESSION, session, GroupProtocol::session, "four or five numbers"),
+            cluster == null ? 0 : parse(CLUSTER, cluster, GroupProtocol::hex, "a hexadecimal id"),
+            "true".equals(header(headers, RETRIED)),
+            trace(headers::get),
+            version == null ? 0 : parse(VERSION, version, Integer::valueOf, "a 32-bit number"));
+    return kind == Kind.FEED ? request.withPosition(start(path.group(4), headers)) : request;
+  }
+
+  // A browser resumes with the URL that it has started with, so the header takes precedence.
+  private static long start(@Nullable String from, HttpHeaders headers) {
+    String last = header(headers, LAST_EVENT_ID);
+    if (last != null) {
+      return parse(LAST_EVENT_ID, last, text -> position(text, 1), "the id of an event");
+    }
+    return from == null ? 0 : parse("from", from, text -> position(text, 0), "a position from 1");
+  }
+
+  private static long position(String text, int offset) {
+    long position = Long.parseLong(text) + offset;
+    if (position < 1) {
+      throw new IllegalArgumentException();
+    }
+    return position;
   }
 
   // To ignore an empty or a second idempotency key could apply a command twice.
@@ -225,7 +254,7 @@ final class GroupProtocol {
       case FORBIDDEN -> 403;
       case UNKNOWN_GROUP -> 404;
       case COMMAND_REJECTED, REJECTED -> 409;
-      case SESSION_EXPIRED, RESULT_UNAVAILABLE -> 410;
+      case SESSION_EXPIRED, RESULT_UNAVAILABLE, COMPACTED -> 410;
       case OUT_OF_ORDER -> 412;
       case TOO_LARGE -> 413;
       case REQUEST_ID_REUSED -> 422;
@@ -241,6 +270,9 @@ final class GroupProtocol {
     headers.set(STATUS, response.status().name());
     if (response.index() != 0) {
       headers.set(INDEX, Long.toString(response.index()));
+    }
+    if (response.position() != 0) {
+      headers.set(POSITION, Long.toString(response.position()));
     }
     if (response.leader() != 0) {
       headers.set(LEADER, Long.toHexString(response.leader()));

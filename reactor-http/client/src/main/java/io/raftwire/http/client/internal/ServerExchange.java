@@ -356,7 +356,8 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
   /** One request. */
   private final class Call extends BaseSubscriber<GroupResponse> {
     final long id;
-    final Kind kind;
+    // That of the frame's type, until the request shows that a watch is a feed.
+    volatile Kind kind;
     // Whether the client has asked for another value of a watch, and whether the service may emit
     // it.
     boolean wanted;
@@ -410,6 +411,7 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
         hookOnNext(GroupResponse.failure(Status.INVALID, false, String.valueOf(e.getMessage())));
         return;
       }
+      kind = request.kind();
       GroupRequest.Session session = request.session();
       if (session != null && !isAdmitted(session)) {
         hookOnNext(
@@ -417,7 +419,7 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
                 Status.HOST_OVERLOADED, false, "too many sessions on one connection"));
       } else {
         Flux<GroupResponse> served = caller.exchange(request, authorization);
-        watcher = kind == Kind.WATCH ? caller.principal() : null;
+        watcher = kind.isStream() ? caller.principal() : null;
         served.subscribe(this);
       }
     }
@@ -442,7 +444,7 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
         boolean fits = bytes == 0 || charge(bytes);
         responseBytes = fits ? bytes : 0;
         response = fits ? next : gate.noMemory(bytes, kind == Kind.COMMAND);
-        (kind == Kind.WATCH && fits && next.isOk() ? values : responses).add(this);
+        (kind.isStream() && fits && next.isOk() ? values : responses).add(this);
       }
       writer.wake();
     }
@@ -457,7 +459,7 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
         responded = true;
         caller.responded(kind, next);
       }
-      last = kind != Kind.WATCH || !next.isOk();
+      last = !kind.isStream() || !next.isOk();
       return Frames.write(out, id, next);
     }
 
@@ -511,7 +513,7 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
         gate.refusals().add(caller.owner, -1);
       }
       // A single response is followed by its completion, which a cancellation could overtake.
-      if (!last || kind == Kind.WATCH) {
+      if (!last || kind.isStream()) {
         dispose();
       }
     }

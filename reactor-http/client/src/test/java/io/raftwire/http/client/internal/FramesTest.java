@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
+import io.raftwire.group.FeedEvent;
 import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupRequest.Session;
@@ -150,7 +151,7 @@ class FramesTest {
   void theNumbersOfTheKinds() {
     List<String> kinds = List.of("PING", "LOCATE", "COMMAND", "QUERY", "WATCH", "CLOSE");
 
-    assertThat(Kind.values()).hasSameSizeAs(kinds);
+    assertThat(Kind.values()).hasSize(kinds.size() + 1).endsWith(Kind.FEED);
     for (int i = 0; i < kinds.size(); i++) {
       assertBytes(
           9,
@@ -159,6 +160,22 @@ class FramesTest {
     }
     assertThat(Frames.kind(15)).isNull();
     assertThat(Frames.kind(22)).isNull();
+  }
+
+  @Test
+  void aFeedIsAWatchWithAFlagAndItsPagesHaveAPosition() {
+    assertBytes(
+        9,
+        GroupRequest.of(Kind.FEED, 0, ByteString.EMPTY).withPosition(1001),
+        "00000025 14 0000000000000009 20" + "00".repeat(28) + "00000000000003e9");
+    ByteString page =
+        FeedEvent.encode(
+            List.of(new FeedEvent(2000, 3, 7, text("a")), new FeedEvent(3000, 3, 8, null)));
+    assertBytes(
+        new GroupResponse(Status.OK, false, page, 3, 0, null, 3000),
+        "00000053 01 0000000000000009 00 0a 0000000000000003 0000000000000000 0000000000000bb8"
+            + " 00000000000007d0 0000000000000003 0000000000000007 00000001 61"
+            + " 0000000000000bb8 0000000000000003 0000000000000008 ffffffff");
   }
 
   @Test
@@ -181,7 +198,8 @@ class FramesTest {
             "NOT_RUNNING",
             "HOST_OVERLOADED",
             "REQUEST_ID_REUSED",
-            "OUT_OF_ORDER");
+            "OUT_OF_ORDER",
+            "COMPACTED");
 
     assertThat(Status.values()).hasSameSizeAs(statuses);
     for (int i = 0; i < statuses.size(); i++) {
@@ -209,11 +227,11 @@ class FramesTest {
   @Test
   void aRequestWithAnUnknownFlagIsRefused() {
     byte[] request = only(bytes(COMMAND)).payload().toByteArray();
-    request[0] |= 32;
+    request[0] |= 64;
 
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Frames.readRequest(Kind.COMMAND, request))
-        .withMessage("flags: 35 (expected: 0 to 31)");
+        .withMessage("flags: 67 (expected: 0 to 63)");
   }
 
   @Test

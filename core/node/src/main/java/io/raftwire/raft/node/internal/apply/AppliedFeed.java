@@ -2,15 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.apply;
 
-import com.google.protobuf.ByteString;
 import io.raftwire.raft.CompactedException;
-import io.raftwire.raft.node.Applied;
+import io.raftwire.raft.client.Applied;
 import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.RaftReplica;
 import io.raftwire.raft.node.SlowSubscriberException;
 import io.raftwire.raft.node.StateMachine;
-import io.raftwire.raft.node.internal.session.SessionCommand;
-import io.raftwire.raftpb.Entry;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -18,11 +15,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
-import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
@@ -31,8 +25,9 @@ import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
 
 /**
- * The subscribers of {@link RaftReplica#applied()}, each with a bounded queue, and those of {@link
- * RaftReplica#applied(long)}, which read the log. The applier waits for neither. Thread-safe.
+ * The subscribers of {@link RaftReplica#applied()}, each with a bounded queue, for which the
+ * applier never waits. It also decides what a compaction keeps for them and for the {@link
+ * FeedPages}. Thread-safe.
  */
 public final class AppliedFeed<C, R extends @Nullable Object> {
 
@@ -51,13 +46,19 @@ public final class AppliedFeed<C, R extends @Nullable Object> {
   // A subscription removes itself under its own lock, so it is not called under that of this set.
   private final Set<Subscription> subscriptions =
       Collections.synchronizedSet(new LinkedHashSet<>());
-  // The next index of each subscriber that reads the log.
-  private final Set<AtomicLong> cursors = ConcurrentHashMap.newKeySet();
 
   private final Effects effects;
+  // The next index of each feed that reads pages.
+  private final Supplier<LongStream> cursors;
 
-  AppliedFeed(Effects effects, long maxLagBytes, Executor results, Mono<Void> terminated) {
+  AppliedFeed(
+      Effects effects,
+      Supplier<LongStream> cursors,
+      long maxLagBytes,
+      Executor results,
+      Mono<Void> terminated) {
     this.effects = effects;
+    this.cursors = cursors;
     this.maxLagBytes = Math.max(MIN_LAG_BYTES, maxLagBytes);
     this.results = results;
     this.terminated = terminated;
@@ -69,54 +70,16 @@ public final class AppliedFeed<C, R extends @Nullable Object> {
     return Flux.create(sink -> new Subscription(sink).start(), FluxSink.OverflowStrategy.IGNORE);
   }
 
-  /**
-   * Returns what has taken effect, from a position on.
-   *
-   * @param split returns the commands of an entry that is not a deadline's
-   * @param read returns at least one entry from the given index on, once they are applied
-   */
-  @SuppressWarnings("NullAway") // It does not read the type argument of a constructor call.
-  public Flux<Applied<C, @Nullable Void>> from(
-      long position,
-      boolean hasTime,
-      Function<Entry, List<SessionCommand>> split,
-      Function<ByteString, C> decode,
-      LongFunction<Mono<List<Entry>>> read) {
-    long index = Positions.entryIndex(position);
-    return Flux.defer(
-        () -> {
-          AtomicLong next = new AtomicLong(index);
-          Effects.Reader reader = effects.new Reader(hasTime, split);
-          cursors.add(next);
-          // The anchor is known once the index is applied.
-          return read.apply(index)
-              .doOnNext(entries -> next.set(reader.start(position)))
-              .thenMany(Mono.defer(() -> read.apply(next.get())).repeat())
-              .concatMap(
-                  entries -> {
-                    List<Effects.Call> found = reader.read(entries);
-                    next.set(entries.get(entries.size() - 1).getIndex() + 1);
-                    return Flux.fromIterable(found);
-                  },
-                  0)
-              .filter(each -> each.position() >= position)
-              .map(
-                  each ->
-                      new Applied<C, @Nullable Void>(
-                          each.position(),
-                          each.term(),
-                          each.time(),
-                          each.command().map(decode),
-                          null))
-              // The subscriber's onErrorContinue would leave gaps in the feed.
-              .onErrorStop()
-              .doFinally(signal -> cursors.remove(next));
-        });
-  }
-
   /** Forgets the commands before an index, and possibly some more. No subscriber resumes there. */
   public void forgetBefore(long index) {
     effects.forgetBefore(index);
+  }
+
+  /**
+   * Returns the first entry with the commands since a replicated time, or {@link Long#MAX_VALUE}.
+   */
+  public long firstEntrySince(long millis) {
+    return effects.firstEntrySince(millis);
   }
 
   /**
@@ -127,7 +90,7 @@ public final class AppliedFeed<C, R extends @Nullable Object> {
   public long firstNeededEntry(long snapshotIndex) {
     return LongStream.concat(
             List.copyOf(subscriptions).stream().mapToLong(Subscription::firstQueuedIndex),
-            cursors.stream().mapToLong(AtomicLong::get))
+            cursors.get())
         .filter(index -> effects.distance(index, snapshotIndex) <= 2 * maxLagBytes / OVERHEAD_BYTES)
         .map(effects::anchorOf)
         .min()
@@ -144,7 +107,6 @@ public final class AppliedFeed<C, R extends @Nullable Object> {
       @Nullable R result,
       long bytes,
       List<Runnable> actions) {
-    effects.mark(call.position(), call.time());
     if (!subscriptions.isEmpty()) {
       Item<C, R> item =
           new Item<>(
@@ -155,11 +117,10 @@ public final class AppliedFeed<C, R extends @Nullable Object> {
     }
   }
 
-  /** Fails the subscribers, since a snapshot replaces the commands in a range of indexes. */
-  void skip(long first, long last) {
-    forgetBefore(last + 1);
-    List.copyOf(subscriptions)
-        .forEach(subscription -> subscription.finish(new CompactedException(first)));
+  /** Fails the subscribers, since a snapshot replaces the commands from a position on. */
+  void skip(long position) {
+    CompactedException gone = FeedPages.gone(position, "this member has received a snapshot");
+    List.copyOf(subscriptions).forEach(subscription -> subscription.finish(gone));
   }
 
   /** A queue and the task that empties it. At most one task exists, so the signals are serial. */

@@ -158,12 +158,14 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
   private final SerialExecutor executor;
   private final Effects effects = new Effects();
   private final AppliedFeed<C, R> feed;
+  private final FeedPages pages;
   private final Watches watches;
   private final ReplicatedTime time;
   private final Queue<Job> jobs = new ConcurrentLinkedQueue<>();
   private final QueryQueue reads;
   private final AtomicLong progress = new AtomicLong();
   private volatile long appliedPosition;
+  private volatile long storedPosition;
   private volatile long appliedCount;
   private volatile long skippedPosition;
   private volatile long deadlineMillis = Long.MAX_VALUE;
@@ -180,7 +182,6 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
   private @Nullable Skips skips;
   // The command that is being decoded or applied, if an operator could skip it.
   private @Nullable Command skippable;
-  private long storedPosition;
   private long lastCommandPosition;
   // The deadline that has fired last, and how often in a row.
   private long firedMillis;
@@ -217,9 +218,15 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
     this.onFailure = onFailure;
     this.resultEncoding = new Isolation(node, "the encoding of a result for retries");
     this.executor = new SerialExecutor(applyPool, this::turn, this::fail);
+    this.pages = new FeedPages(node, effects, onFailure);
     this.feed =
-        new AppliedFeed<>(effects, node.settings().groupBytes(), threads.results(), terminated);
-    this.watches = new Watches(node, executor);
+        new AppliedFeed<>(
+            effects,
+            pages::nextEntries,
+            node.settings().groupBytes(),
+            threads.results(),
+            terminated);
+    this.watches = new Watches(node, executor, pages::fail);
     this.time = new ReplicatedTime(node);
     this.sessions = new Sessions(budget::resultBytes, SnapshotHeader.getDefaultInstance());
   }
@@ -244,6 +251,7 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
     sessions = new Sessions(budget::resultBytes, header);
     budget.charge(sessions);
     time.set(header.getTimeMillis());
+    effects.load(index, header.getEffects());
     skippedPosition = header.getSkippedPosition();
     lastCommandPosition =
         header.hasLastCommandPosition() ? header.getLastCommandPosition() : Positions.of(index);
@@ -276,7 +284,11 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
     appliedCount = snapshotIndex;
     storedPosition = stored;
     node.probe("STORE_WITHIN_ENTRY", stored % Positions.PER_ENTRY != 0);
-    effects.startAfter(Math.max(appliedPosition, stored));
+    // After a crash, it is not known which of the store's further commands were rejected.
+    if (stored > appliedPosition) {
+      effects.startAfter(stored);
+    }
+    pages.skipTo(appliedPosition);
   }
 
   // ---- from any thread; callbacks run on the apply thread
@@ -287,6 +299,10 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
 
   public AppliedFeed<C, R> feed() {
     return feed;
+  }
+
+  public FeedPages pages() {
+    return pages;
   }
 
   /** Returns the last command that was skipped; it changes before the applied index does. */
@@ -330,6 +346,11 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
     return appliedPosition;
   }
 
+  /** Returns the position of the state. During a replay, a store may be ahead of the results. */
+  public long statePosition() {
+    return Math.max(appliedPosition, storedPosition);
+  }
+
   /** Returns the applied index that a log with an entry for each command would have. */
   public long appliedCount() {
     return appliedCount;
@@ -361,11 +382,13 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
     submit(
         () -> {
           Isolation.clearInterrupt();
-          feed.skip(appliedIndex() + 1, index);
+          feed.skip(appliedPosition + 1);
           node.probe("WATCH_AFTER_SNAPSHOT", !watches.isEmpty());
           loadHeader(snapshots, index);
+          effects.forgetBefore(index + 1);
           restore(snapshots, index);
           reached(Positions.of(index));
+          pages.skipTo(appliedPosition);
           onInstalled.run();
           return true;
         });
@@ -383,10 +406,10 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
           if (durable != null) {
             durable.sync();
           }
-          effects.anchor(appliedIndex() + 1, time.applied());
           Supplier<ByteString> header =
               sessions.capture(
                   SnapshotHeader.newBuilder()
+                      .setEffects(effects.capture(appliedIndex(), time.applied()))
                       .setLastCommandPosition(lastCommandPosition)
                       .setTimeMillis(time.applied().toEpochMilli())
                       .setSkippedPosition(skippedPosition));
@@ -660,6 +683,7 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
       pace.applied(applied, node.now() - start);
     }
     reached(position);
+    pages.publish(position);
     progress.incrementAndGet();
     if (!afterFlush.isEmpty()) {
       completeTogether(() -> afterFlush.forEach(Runnable::run));
@@ -726,6 +750,7 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
       StateMachine.Context context =
           new StateMachine.Context(item.position(), entry.getTerm(), time.applied(), false);
       machine.onDeadline(context);
+      pages.stage(context, null);
       feed.stage(context, null, null, 0, afterFlush);
       lastCommandPosition = item.position();
     }
@@ -774,6 +799,7 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
         lastCommandPosition = position;
         outcome = hasSessions ? encode(result) : outcome;
         long bytes = (long) envelope.command().size() + outcome.data().size();
+        pages.stage(context, envelope.command());
         feed.stage(context, command, result, bytes, afterFlush);
         if (local != null) {
           afterFlush.add(() -> local.applied(result, null));

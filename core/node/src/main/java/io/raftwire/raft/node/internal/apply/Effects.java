@@ -3,8 +3,9 @@
 package io.raftwire.raft.node.internal.apply;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.raft.CompactedException;
+import io.raftwire.group.FeedEvent;
 import io.raftwire.raft.node.Positions;
+import io.raftwire.raft.node.internal.proto.EffectsRecord;
 import io.raftwire.raft.node.internal.session.SessionCommand;
 import io.raftwire.raft.node.internal.time.Timestamps;
 import io.raftwire.raftpb.Entry;
@@ -19,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a reader of the log needs besides the entries. The log does not show which commands were
@@ -34,27 +36,26 @@ final class Effects {
 
   // An anchor for each entry would take a good part of the heap on a host with many groups.
   private static final int ANCHOR_DISTANCE = 256;
+  // A reader starts at an anchor, so with large commands it would otherwise read a lot in vain.
+  private static final int ANCHOR_BYTES = 1 << 20;
   // While snapshots fail, the bits and the anchors would otherwise fill the heap.
   private static final int MAX_COUNTS = 1 << 25;
 
-  /** A command that has taken effect, or a deadline without one. */
-  record Call(long position, long term, Instant time, Optional<ByteString> command) {}
-
-  /**
-   * The count and the time at the start of an entry. Nothing has taken effect from {@code
-   * quietFrom} until that entry.
-   */
-  private record Anchor(long count, long millis, long quietFrom) {}
+  /** The count and the time at the start of an entry, and the last effect before that entry. */
+  private record Anchor(long count, long millis, long lastEffect) {}
 
   // Guarded by this. There is an anchor at or before each entry that has taken effect.
   private final NavigableMap<Long, Anchor> anchors = new TreeMap<>();
   private BitSet effective = new BitSet(0);
   private long firstCount;
   private long lastAnchorCount;
+  private long bytesSinceAnchor;
+  // No reader needs an earlier entry, and the log may not have one.
   private long firstIndex = 1;
-  private long lastEffectiveIndex;
-  // The state had everything up to this position when this member started.
-  private long startPosition;
+  // The positions of the last effect, and of the last one that is forgotten. Where those are not
+  // known, they are upper bounds. A reader can start at any position after the second.
+  private long lastEffect;
+  private long gone;
 
   // Accessed on the apply thread: what the next count and that of its entry add to the index.
   private long shared;
@@ -73,18 +74,23 @@ final class Effects {
   }
 
   /** Notes that the position that the applier is about to pass has taken effect. */
-  synchronized void mark(long position, Instant time) {
+  synchronized void mark(long position, Instant time, long bytes) {
     long index = Positions.entryIndex(position);
-    if (index >= firstIndex) {
-      if (anchors.isEmpty() || index + sharedBeforeEntry - lastAnchorCount >= ANCHOR_DISTANCE) {
+    if (index < firstIndex) {
+      gone = position;
+    } else {
+      if (anchors.isEmpty()
+          || index + sharedBeforeEntry - lastAnchorCount >= ANCHOR_DISTANCE
+          || (bytesSinceAnchor >= ANCHOR_BYTES && index > Positions.entryIndex(lastEffect))) {
         anchor(index, time);
       }
       if (index + shared - firstCount > MAX_COUNTS) {
         forgetBefore((anchors.firstKey() + index) / 2);
       }
       effective.set(Math.toIntExact(index + shared - firstCount));
-      lastEffectiveIndex = index;
+      bytesSinceAnchor += bytes;
     }
+    lastEffect = position;
   }
 
   /** Lets readers start at the entry that is applied now or next, given the time there. */
@@ -92,32 +98,94 @@ final class Effects {
     if (index >= firstIndex) {
       lastAnchorCount = index + sharedBeforeEntry;
       firstCount = anchors.isEmpty() ? lastAnchorCount : firstCount;
-      anchors.put(index, new Anchor(lastAnchorCount, time.toEpochMilli(), lastEffectiveIndex + 1));
+      bytesSinceAnchor = 0;
+      anchors.put(index, new Anchor(lastAnchorCount, time.toEpochMilli(), lastEffect));
     }
   }
 
-  /** Notes the position of the recovered state. A store may have only a part of an entry. */
-  synchronized void startAfter(long position) {
-    startPosition = position;
-    forgetBefore(Positions.entryIndex(position + 1));
+  /** Returns what a snapshot of the last applied entry stores, so that a restart loses nothing. */
+  synchronized EffectsRecord capture(long index, Instant time) {
+    anchor(index + 1, time);
+    EffectsRecord.Builder stored =
+        EffectsRecord.newBuilder()
+            .setIndex(index)
+            .setFirstIndex(firstIndex)
+            .setGone(gone)
+            .setLastEffect(lastEffect)
+            .setEffective(ByteString.copyFrom(effective.toByteArray()));
+    anchors.forEach(
+        (at, anchor) ->
+            stored
+                .addAnchorsBuilder()
+                .setIndex(at)
+                .setCount(anchor.count - shared)
+                .setMillis(anchor.millis)
+                .setLastEffect(anchor.lastEffect));
+    return stored.build();
   }
 
-  /** Forgets what precedes the first anchor from an index on. No reader can start there. */
+  /** Replaces everything with what the snapshot at an index has stored. */
+  synchronized void load(long index, EffectsRecord stored) {
+    startAfter(Positions.of(index));
+    // An earlier release has stored nothing. After a restore or a force, it is another cluster's.
+    if (stored.getIndex() != index) {
+      return;
+    }
+    firstIndex = stored.getFirstIndex();
+    gone = stored.getGone();
+    lastEffect = stored.getLastEffect();
+    effective = BitSet.valueOf(stored.getEffective().asReadOnlyByteBuffer());
+    for (EffectsRecord.Anchor each : stored.getAnchorsList()) {
+      lastAnchorCount = each.getCount() + shared;
+      firstCount = anchors.isEmpty() ? lastAnchorCount : firstCount;
+      anchors.put(
+          each.getIndex(), new Anchor(lastAnchorCount, each.getMillis(), each.getLastEffect()));
+    }
+  }
+
+  /** Forgets everything up to a position. A store may have only a part of an entry. */
+  synchronized void startAfter(long position) {
+    anchors.clear();
+    effective = new BitSet(0);
+    firstIndex = Positions.entryIndex(position + 1);
+    lastEffect = position;
+    gone = position;
+  }
+
+  /** Forgets what precedes the first anchor from an index on. */
   synchronized void forgetBefore(long index) {
     if (index <= firstIndex) {
       return;
     }
     anchors.headMap(index).clear();
     if (anchors.isEmpty()) {
-      firstIndex = Math.max(index, lastEffectiveIndex + 1);
-      effective = new BitSet(0);
+      startAfter(lastEffect);
+      firstIndex = Math.max(index, Positions.entryIndex(lastEffect) + 1);
       return;
     }
     Anchor first = anchors.firstEntry().getValue();
     int length = effective.length();
-    firstIndex = Math.max(index, first.quietFrom);
+    firstIndex = index;
+    gone = first.lastEffect;
     effective = effective.get((int) Math.min(length, first.count - firstCount), length);
     firstCount = first.count;
+  }
+
+  /** Returns whether a reader from a position would miss an effect. */
+  synchronized boolean isGone(long position) {
+    return position <= gone;
+  }
+
+  /** Returns the first entry that a reader of all effects since a time needs, if there is one. */
+  synchronized long firstEntrySince(long millis) {
+    long first = anchors.isEmpty() ? Long.MAX_VALUE : anchors.firstKey();
+    for (Map.Entry<Long, Anchor> each : anchors.entrySet()) {
+      if (each.getValue().millis >= millis) {
+        break;
+      }
+      first = each.getKey();
+    }
+    return first;
   }
 
   /** Returns the entry at which a reader of an index has to start. */
@@ -143,36 +211,45 @@ final class Effects {
     // It is negative until the first anchor.
     private long count = Long.MIN_VALUE;
     private long millis;
+    private long next;
 
     Reader(boolean hasTime, Function<Entry, List<SessionCommand>> split) {
       this.hasTime = hasTime;
       this.split = split;
     }
 
-    /** Returns the index at which to start for a position whose entry is applied. */
-    long start(long position) {
+    /** Returns the index of the next entry to read for a position that is applied. */
+    long next(long position) {
       synchronized (Effects.this) {
-        if (position <= startPosition) {
-          throw new CompactedException(Positions.entryIndex(position));
+        if (next < firstIndex) {
+          next = Math.max(firstIndex, anchorOf(Positions.entryIndex(position)));
+          count = Long.MIN_VALUE;
         }
-        return anchorOf(Positions.entryIndex(position));
+        return next;
       }
     }
 
-    /** Returns what has taken effect of the next entries. */
-    List<Call> read(List<Entry> entries) {
+    /** Returns what has taken effect of the next entries, or null if the position is gone. */
+    @Nullable List<FeedEvent> read(List<Entry> entries, long position) {
       // The applier must not wait for the decoding.
       List<List<Optional<ByteString>>> contents = entries.stream().map(this::contents).toList();
-      List<Call> calls = new ArrayList<>();
+      List<FeedEvent> events = new ArrayList<>();
       synchronized (Effects.this) {
-        if (entries.get(0).getIndex() < firstIndex) {
-          throw new CompactedException(entries.get(0).getIndex());
+        if (isGone(position)) {
+          return null;
         }
         for (int i = 0; i < entries.size(); i++) {
-          read(entries.get(i), contents.get(i), calls);
+          read(entries.get(i), contents.get(i), events);
         }
       }
-      return calls;
+      next += entries.size();
+      events.removeIf(event -> event.position() < position);
+      return events;
+    }
+
+    /** Returns the position up to which this reader has passed all entries. */
+    long lastPosition() {
+      return Positions.of(next - 1);
     }
 
     private List<Optional<ByteString>> contents(Entry entry) {
@@ -180,10 +257,10 @@ final class Effects {
               || entry.getData().isEmpty()
               || (hasTime && Timestamps.isAlone(entry.getData()))
           ? List.of(Optional.empty())
-          : split.apply(entry).stream().map(each -> Optional.of(each.ownCommand())).toList();
+          : split.apply(entry).stream().map(each -> Optional.of(each.command())).toList();
     }
 
-    private void read(Entry entry, List<Optional<ByteString>> commands, List<Call> calls) {
+    private void read(Entry entry, List<Optional<ByteString>> commands, List<FeedEvent> events) {
       Anchor anchor = anchors.get(entry.getIndex());
       if (anchor != null) {
         count = anchor.count;
@@ -197,7 +274,7 @@ final class Effects {
       for (Optional<ByteString> command : commands) {
         position++;
         if (count >= firstCount && effective.get(Math.toIntExact(count - firstCount))) {
-          calls.add(new Call(position, entry.getTerm(), Instant.ofEpochMilli(millis), command));
+          events.add(new FeedEvent(position, entry.getTerm(), millis, command.orElse(null)));
         }
         count++;
       }

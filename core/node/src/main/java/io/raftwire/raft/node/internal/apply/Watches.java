@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.FluxSink;
@@ -64,6 +65,7 @@ public final class Watches {
 
   private final NodeContext node;
   private final SerialExecutor applyThread;
+  private final Consumer<RequestException> failFeeds;
   // Guarded by this. The order is fixed, so that a simulation can be repeated.
   private final Set<Watch<?>> watches = new LinkedHashSet<>();
   private @Nullable RequestException closed;
@@ -79,8 +81,13 @@ public final class Watches {
   // Accessed on the Raft thread.
   private long staleNanos;
 
-  /** Creates the watches, given the executor that calls {@link #run} after each burst. */
-  Watches(NodeContext node, SerialExecutor applyThread) {
+  /**
+   * Creates the watches, given the executor that calls {@link #run} after each burst.
+   *
+   * @param failFeeds is called whenever all watches fail, since the feeds are then stale too
+   */
+  Watches(NodeContext node, SerialExecutor applyThread, Consumer<RequestException> failFeeds) {
+    this.failFeeds = failFeeds;
     this.node = node;
     this.applyThread = applyThread;
   }
@@ -174,7 +181,7 @@ public final class Watches {
       staleNanos = 0;
       node.probe("WATCH_STALE", !isEmpty());
       String message =
-          "the watch is stale: this member has %s for %d ms; watch again, on any member"
+          "the watch or feed is stale: this member has %s for %d ms; subscribe again, on any member"
               .formatted(
                   hasLeader ? "lagged" : "had no leader",
                   node.settings().requestTimeout().toMillis());
@@ -192,8 +199,9 @@ public final class Watches {
     fail(cause);
   }
 
-  /** Fails the present watches. From any thread. */
+  /** Fails the present watches and feeds. From any thread. */
   public void fail(RequestException cause) {
     all().forEach(watch -> watch.sink.error(cause));
+    failFeeds.accept(cause);
   }
 }

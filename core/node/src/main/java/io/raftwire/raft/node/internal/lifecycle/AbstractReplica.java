@@ -4,30 +4,35 @@ package io.raftwire.raft.node.internal.lifecycle;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
+import io.raftwire.group.FeedEvent;
 import io.raftwire.internal.IsolatedSubscriber;
+import io.raftwire.raft.client.Applied;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.CommandTooLargeException;
+import io.raftwire.raft.client.Positioned;
 import io.raftwire.raft.client.ReadConsistency;
-import io.raftwire.raft.node.Applied;
+import io.raftwire.raft.client.internal.Feeds;
 import io.raftwire.raft.node.NodeStatus;
+import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.RaftReplica;
 import io.raftwire.raft.node.SnapshotInfo;
 import io.raftwire.raft.node.StateMachine;
+import io.raftwire.raft.node.internal.apply.FeedPages;
 import io.raftwire.raft.node.internal.concurrent.SubscriptionSpan;
-import io.raftwire.raft.node.internal.foreign.ClusterMode;
 import io.raftwire.raft.node.internal.loop.Mailbox;
 import io.raftwire.raft.node.internal.proposal.EncodedCommand;
 import io.raftwire.raft.node.internal.proposal.Proposal;
 import io.raftwire.raft.node.internal.proposal.ProposalMono;
+import io.raftwire.raft.node.internal.read.Freshness;
 import io.raftwire.raft.node.internal.runtime.Arguments;
 import io.raftwire.raft.node.internal.runtime.NodeContext;
 import io.raftwire.raft.node.internal.session.SessionCommand.Caller;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.LogAccess;
 import io.raftwire.raft.node.spi.RequestTracer;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -42,12 +47,12 @@ public abstract class AbstractReplica<C, R extends @Nullable Object, S extends S
   public final Lifecycle<C, R> lifecycle;
 
   public final NodeContext node;
+  public final Freshness freshness;
   // Null unless the recorder traces.
   private final @Nullable RequestTracer tracer;
   private final Service service;
   private final S machine;
   private final Codec<C> commands;
-  private final ClusterMode clusterMode;
 
   private final Mailbox raft;
 
@@ -57,10 +62,10 @@ public abstract class AbstractReplica<C, R extends @Nullable Object, S extends S
     this.tracer = RequestTracer.NONE.equals(given) ? null : given;
     this.machine = spec.machine();
     this.commands = spec.codecs().commands();
-    this.clusterMode = spec.clusterMode();
     this.lifecycle = lifecycle;
     this.service = service;
     this.raft = lifecycle.raft;
+    this.freshness = new Freshness(node::now, raft::readIndex);
   }
 
   @Override
@@ -179,6 +184,21 @@ public abstract class AbstractReplica<C, R extends @Nullable Object, S extends S
     return read(consistency, false, Objects.requireNonNull(query, "query"));
   }
 
+  @Override
+  public <T> Mono<T> readStale(Duration maxAge, Function<? super S, ? extends @Nullable T> query) {
+    Arguments.check(!maxAge.isNegative(), "maxAge", maxAge, ">= 0");
+    Objects.requireNonNull(query, "query");
+    return freshness.read(
+        TimeUnit.NANOSECONDS.convert(maxAge), consistency -> read(consistency, false, query));
+  }
+
+  @Override
+  public <T extends @Nullable Object> Mono<Positioned<T>> readWithPosition(
+      Function<? super S, ? extends T> query) {
+    Objects.requireNonNull(query, "query");
+    return read(state -> new Positioned<T>(lifecycle.applier.statePosition(), query.apply(state)));
+  }
+
   /** Runs a query, given whether its result is signalled on the apply thread. */
   public final <T> Mono<T> read(
       ReadConsistency consistency,
@@ -244,26 +264,39 @@ public abstract class AbstractReplica<C, R extends @Nullable Object, S extends S
 
   @Override
   public Flux<Applied<C, @Nullable Void>> applied(long fromPosition) {
-    Arguments.atLeast(1, "fromPosition", fromPosition);
+    Feeds.checkStart(fromPosition);
     return IsolatedSubscriber.protect(
-        lifecycle
-            .applier
-            .feed()
-            .from(
-                fromPosition,
-                clusterMode.hasTime(),
-                clusterMode::commands,
-                this::decode,
-                next -> raft.readApplied(next, node.settings().batchBytes())),
+        pages(fromPosition)
+            .publishOn(node.scheduler(Environment.Pool.RESULTS), 1)
+            .concatMapDelayError(
+                page -> Flux.fromIterable(FeedEvent.decode(page.events())), false, 0)
+            .map(event -> Feeds.decode(event, commands))
+            // The subscriber's onErrorContinue would leave gaps in the feed.
+            .onErrorStop(),
         node.settings().environment());
   }
 
-  private C decode(ByteString command) {
-    try {
-      return commands.decode(command);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  /** Returns a feed's pages from a position, or from the next command if that is 0. */
+  public final Flux<FeedPages.Page> pages(long position) {
+    return Mono.defer(() -> startOfFeed(position)).flatMapMany(lifecycle.applier.pages()::from);
+  }
+
+  private Mono<Long> startOfFeed(long position) {
+    long index = Positions.entryIndex(position);
+    if (position == 0) {
+      return raft.readIndex().map(committed -> Positions.of(committed) + 1);
+    } else if (index <= raft.status().commitIndex() + 1) {
+      return raft.isRunning() ? Mono.just(position) : raft.awaitApplied(0).thenReturn(position);
     }
+    // Either this member lags, or the position is another cluster's. A feed that waited for the
+    // second kind would miss all commands until then.
+    String cause = "this cluster has not reached it, so it is from another one";
+    return raft.readIndex()
+        .flatMap(
+            committed ->
+                index <= committed + 1
+                    ? Mono.just(position)
+                    : Mono.error(FeedPages.gone(position, cause)));
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.raftwire.raft.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.internal.apply.Applier;
+import io.raftwire.raft.node.internal.apply.FeedPages;
 import io.raftwire.raft.node.internal.concurrent.Blocking;
 import io.raftwire.raft.node.internal.concurrent.StopSignals;
 import io.raftwire.raft.node.internal.concurrent.SupervisedEnvironment;
@@ -19,6 +20,7 @@ import io.raftwire.raft.node.internal.concurrent.Termination;
 import io.raftwire.raft.node.internal.control.Discovery;
 import io.raftwire.raft.node.internal.control.ManagedReplica;
 import io.raftwire.raft.node.internal.control.MembershipService;
+import io.raftwire.raft.node.internal.foreign.ClusterMode;
 import io.raftwire.raft.node.internal.loop.Mailbox;
 import io.raftwire.raft.node.internal.loop.ReplicaParts;
 import io.raftwire.raft.node.internal.loop.SharedParts;
@@ -318,6 +320,9 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
 
     private void onRecovered(Recovery.Recovered recovered) {
       snapshots = recovered.snapshots();
+      ClusterMode mode = spec.clusterMode();
+      var source = new FeedPages.Source(recovered.log(), mode.hasTime(), mode::commands);
+      applier.pages().open(source, shared.memory().feeds().share());
       log.atLevel(node.routine())
           .log(
               "{}: opened {}: the log ends at index {} and is committed up to {}",
@@ -502,6 +507,7 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
       return false;
     }
     applier.halt();
+    applier.pages().close(why.toException(false));
     applier.watches().close(why.toException(false));
     terminating.close(Mono.just(why));
     if (begun.compareAndSet(false, true)) {

@@ -409,17 +409,6 @@ public final class Mailbox
         .onErrorComplete(RequestException.class);
   }
 
-  /** Like {@link #read(long, long)}, but waits until the entries are applied, or else fails. */
-  public Mono<List<Entry>> readApplied(long from, long maxBytes) {
-    return this.<List<Entry>>untimedRequest(
-            (running, request) -> running.logReads.add(request, from, maxBytes))
-        .delayUntil(
-            entries ->
-                this.<Void>untimedRequest(
-                    (running, request) ->
-                        running.barrier.awaitApplied(request, from + entries.size() - 1)));
-  }
-
   @Override
   public Mono<SnapshotInfo> snapshotCovering(long index) {
     // Writing may take any time, but the wait for the admission must time out.

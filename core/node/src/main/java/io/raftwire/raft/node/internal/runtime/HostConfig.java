@@ -52,6 +52,7 @@ public record HostConfig(
     long snapshotCount,
     Duration minSnapshotInterval,
     long snapshotCatchUpEntries,
+    Duration feedRetention,
     long maxLogBytes,
     int maxConcurrentSnapshots,
     int threads,

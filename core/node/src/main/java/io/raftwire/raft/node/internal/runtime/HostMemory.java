@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
  * Divides {@code memoryBytes} among its uses. A quarter is for requests and a quarter for the log's
  * index and cache. An eighth each is for entries that are not written yet, entries that are being
  * applied, the transport, and stored results. In addition, half as much each is for the sessions of
- * callers, the retained request ids, and the further ids that are too recent to be forgotten.
- * Thread-safe.
+ * callers, the retained request ids, and the further ids that are too recent to be forgotten. A
+ * further sixteenth is for the recent events of the groups that have feeds. Thread-safe.
  *
  * <p>One group may take a sixteenth of {@code memoryBytes} for its stored results, and a
  * thirty-second for its sessions. A leader holds forwarded commands up to a quarter on a single
@@ -24,6 +24,9 @@ public final class HostMemory {
 
   private static final Logger log = LoggerFactory.getLogger(HostMemory.class);
 
+  // A feed that lags by more reads the log.
+  private static final long MAX_RECENT_EVENT_BYTES = 4 << 20;
+
   private final long total;
   private final MemoryBudget requests;
   private final MemoryBudget unwritten;
@@ -32,6 +35,7 @@ public final class HostMemory {
   private final MemoryBudget sessions;
   private final MemoryBudget retainedIds;
   private final MemoryBudget recentIds;
+  private final MemoryBudget feeds;
   private final LogLimiter droppedAppends;
 
   /** Creates the budgets, given the number of running groups. */
@@ -46,6 +50,7 @@ public final class HostMemory {
     long idBytes = config.addressing() == Addressing.BY_HOST ? total / 4 : total / 2;
     retainedIds = new MemoryBudget(total / 2, idBytes, groups);
     recentIds = new MemoryBudget(total / 2, idBytes, groups);
+    feeds = new MemoryBudget(total / 16, Math.min(total / 32, MAX_RECENT_EVENT_BYTES), groups);
     droppedAppends = new LogLimiter(1, LogLimiter.INTERVAL, config.environment()::nanoTime);
   }
 
@@ -75,6 +80,10 @@ public final class HostMemory {
 
   public MemoryBudget recentIds() {
     return recentIds;
+  }
+
+  public MemoryBudget feeds() {
+    return feeds;
   }
 
   /** Returns the bytes that the log's index and its cached entries share. */

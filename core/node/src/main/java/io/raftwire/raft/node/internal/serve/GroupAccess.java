@@ -205,7 +205,7 @@ public final class GroupAccess {
                   : unlessSlow(Flux.just(describe(GroupResponse.ok(null)))));
       case LOCATE -> route(request).map(one -> one.isOk() ? describe(one) : one);
       case CLOSE -> closeSession(request);
-      case COMMAND, QUERY, WATCH -> session.exchangeOnce(request);
+      case COMMAND, QUERY, WATCH, FEED -> session.exchangeOnce(request);
     };
   }
 
@@ -271,8 +271,10 @@ public final class GroupAccess {
           if (host.running.isDraining()) {
             return Flux.just(ReplicaService.failure(host.notRunning()));
           } else if (directory.knows(request.group())) {
-            // A sender that retries has a router of its own.
-            boolean direct = request.retried() && isServedLocally(request);
+            // A sender that retries has a router of its own. But behind a load balancer, it cannot
+            // choose the replica that has a feed's position.
+            boolean direct =
+                request.retried() && request.kind() != Kind.FEED && isServedLocally(request);
             // The group may be deleted while the request waits.
             return (direct ? serveLocally(request) : router.exchange(request))
                 .map(one -> one.isOk() || one.indeterminate() ? one : unlessDeleted(request, one));
@@ -325,10 +327,11 @@ public final class GroupAccess {
     DefaultRaftNode<?, ?, ?> replica = directory.replica(request.group());
     NodeStatus status = replica == null ? null : replica.status();
     // Another replica may have the disk space or the speed that this one lacks.
-    return status != null
+    return replica != null
+        && status != null
         && status.condition() != NodeStatus.Condition.NO_DISK_SPACE
         && (status.isLeader() || !isSlowHost())
-        && ReplicaService.accepts(status, request);
+        && ReplicaService.accepts(status, replica.freshness, request);
   }
 
   private static Flux<GroupResponse> refuse(Status status, String problem) {
@@ -340,11 +343,16 @@ public final class GroupAccess {
 
     @Override
     public List<PeerUrl> urls(GroupRequest request, long leader) {
-      if (isServedLocally(request)) {
+      boolean local = isServedLocally(request);
+      boolean feed = request.kind() == Kind.FEED;
+      if (local && !feed) {
         return List.of(own);
       }
       List<PeerUrl> urls = new ArrayList<>(directory.remoteUrls(request.group(), leader));
-      urls.add(own);
+      // A feed's position is gone once all of these lack it, which takes a replica to find out.
+      if (!feed || urls.isEmpty() || directory.replica(request.group()) != null) {
+        urls.add(local ? 0 : urls.size(), own);
+      }
       return urls;
     }
 

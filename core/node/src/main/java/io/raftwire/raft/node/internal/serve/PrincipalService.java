@@ -83,7 +83,10 @@ public final class PrincipalService implements GroupService {
     Kind kind = request.kind();
     // Finding a group's own limit runs the application's code, which needs another thread.
     boolean unchecked = authorizer == null && request.body().size() <= minRequestLimit;
-    if (unchecked || (kind != Kind.COMMAND && kind != Kind.QUERY && kind != Kind.WATCH)) {
+    if (kind == Kind.FEED && !allowsFeeds()) {
+      String problem = "this client port serves no feeds (expected: allowFeeds on the port)";
+      return Flux.just(GroupResponse.failure(Status.FORBIDDEN, false, problem));
+    } else if (unchecked || !kind.needsAuthorization()) {
       return access.serveClient(scoped(request));
     }
     GroupResponse tooNew = ReplicaService.checkVersion(request, host.config);
@@ -97,13 +100,21 @@ public final class PrincipalService implements GroupService {
         .onErrorResume(e -> Flux.just(ReplicaService.failure(e)));
   }
 
+  private boolean allowsFeeds() {
+    ClientPort port = host.config.clientPort();
+    return port != null && port.allowsFeeds();
+  }
+
   private boolean allows(GroupRequest request) {
     Codecs<?, ?, ?, ?> codecs = access.codecs(request.group());
-    ReplicaService.checkClientSize(codecs, request);
+    boolean feed = request.kind() == Kind.FEED;
+    if (!feed) {
+      ReplicaService.checkClientSize(codecs, request);
+    }
     if (authorizer == null) {
       return true;
     }
-    Object decoded = ReplicaService.decode(codecs, request);
+    Object decoded = feed ? request.position() : ReplicaService.decode(codecs, request);
     try {
       return authorizer.allows(principal, request.group(), request.kind(), decoded);
     } catch (Throwable e) {
@@ -178,6 +189,7 @@ public final class PrincipalService implements GroupService {
         ByteString.copyFromUtf8(message),
         response.index(),
         response.leader(),
-        null);
+        null,
+        response.position());
   }
 }

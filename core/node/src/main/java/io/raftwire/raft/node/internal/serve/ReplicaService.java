@@ -10,6 +10,7 @@ import io.raftwire.group.GroupRequest.Session;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.internal.TakeUntil;
+import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.CommandRejectedException;
@@ -23,9 +24,11 @@ import io.raftwire.raft.node.NodeStatus.Condition;
 import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.Queryable;
 import io.raftwire.raft.node.StateMachine;
+import io.raftwire.raft.node.internal.apply.FeedPages;
 import io.raftwire.raft.node.internal.concurrent.CodecQueue;
 import io.raftwire.raft.node.internal.lifecycle.DefaultRaftNode;
 import io.raftwire.raft.node.internal.proposal.EncodedCommand;
+import io.raftwire.raft.node.internal.read.Freshness;
 import io.raftwire.raft.node.internal.runtime.HostConfig;
 import io.raftwire.raft.node.internal.session.Digests;
 import io.raftwire.raft.node.internal.session.SessionCommand;
@@ -33,7 +36,10 @@ import io.raftwire.raft.node.internal.session.SessionCommand.Caller;
 import io.raftwire.raft.node.internal.session.SessionException;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -54,14 +60,17 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
   private static final int MAX_DECODED_WATCH_BYTES = 256;
   private static final Set<Kind> BODILESS = Set.of(Kind.PING, Kind.LOCATE, Kind.CLOSE);
 
+  private static final String POSITIONED = "positioned";
+  private static final Pattern MAX_AGE = Pattern.compile("stale-([0-9]{1,19})ms");
+
   private static final GroupResponse NO_RESULT = GroupResponse.ok(null);
 
   /** Returns whether a replica would serve a request now. */
-  static boolean accepts(NodeStatus status, GroupRequest request) {
+  static boolean accepts(NodeStatus status, Freshness freshness, GroupRequest request) {
     // A replica that has just joined has no members, and no state yet either.
     return isServing(status)
-        || (request.kind() == Kind.QUERY
-            && request.consistency().equals("stale")
+        || (request.isStale()
+            && (maxAgeNanos(request) < 0 || freshness.isWithin(maxAgeNanos(request)))
             && status.appliedIndex() >= request.minIndex()
             && status.condition() == Condition.NO_LEADER
             && !status.members().voters().isEmpty());
@@ -76,6 +85,10 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
         throw new IllegalArgumentException(
             "body: %d bytes (expected: none in a %s)"
                 .formatted(request.body().size(), request.kind()));
+      }
+      if (request.kind() == Kind.FEED
+          && (request.body().size() != Long.BYTES || request.position() < 0)) {
+        throw new IllegalArgumentException("body: no position (expected: 8 bytes, not negative)");
       }
       consistency(request);
       check(request.session(), request.kind() == Kind.CLOSE);
@@ -94,7 +107,7 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
 
   Flux<GroupResponse> exchange(GroupRequest request) {
     NodeStatus status = replica.status();
-    if (!accepts(status, request)) {
+    if (!accepts(status, replica.freshness, request)) {
       return Flux.just(notReady(status));
     }
     // Holding a command would let any client stall the session that this host's callers share.
@@ -105,20 +118,23 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
     return switch (request.kind()) {
       case PING, LOCATE -> Flux.just(located(NO_RESULT, false));
       case COMMAND -> respond(command(request));
-      // It is decoded where it runs, which saves a hand-off.
-      case QUERY ->
-          respond(
-              replica.read(
-                  isBehind(request) ? ReadConsistency.LINEARIZABLE : consistency(request),
-                  /* direct= */ true,
-                  machine -> decodeQuery(replica.spec.codecs(), request).apply(machine)));
+      case QUERY -> respond(query(request));
       case CLOSE -> respond(close(Objects.requireNonNull(request.session()).id()));
       case WATCH ->
           codecs
               .call(request.group(), () -> watchedQuery(request))
               .flatMapMany(this::watch)
               .onErrorResume(e -> Mono.just(failure(e)));
+      case FEED ->
+          whileServing(replica.pages(request.position()).map(ReplicaService::page))
+              .onErrorResume(e -> Mono.just(failure(e)));
     };
+  }
+
+  private static GroupResponse page(FeedPages.Page page) {
+    // The position of an empty page is only what the subscriber has claimed.
+    long index = page.events().isEmpty() ? 0 : Positions.entryIndex(page.position());
+    return new GroupResponse(Status.OK, false, page.events(), index, 0, null, page.position());
   }
 
   // A linearizable query sees the caller's commands, and cannot wait for an index that never comes.
@@ -143,10 +159,11 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
         // The commit index may include later commands, which the caller's stale queries need not
         // see.
         applied
-            ? Positions.entryIndex(replica.lifecycle.applier.appliedPosition())
+            ? Positions.entryIndex(replica.lifecycle.applier.statePosition())
             : status.commitIndex(),
         replica.node.settings().addressing().hostOf(leader).value(),
-        null);
+        null,
+        response.position());
   }
 
   private GroupResponse notReady(NodeStatus status) {
@@ -251,16 +268,47 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
 
   // ---- queries
 
+  private Mono<GroupResponse> query(GroupRequest request) {
+    // It is decoded where it runs, which saves a hand-off.
+    Function<S, GroupResponse> query =
+        machine -> positioned(request, decodeQuery(replica.spec.codecs(), request).apply(machine));
+    Function<ReadConsistency, Mono<GroupResponse>> read =
+        consistency -> replica.read(consistency, /* direct= */ true, query);
+    if (isBehind(request)) {
+      return read.apply(ReadConsistency.LINEARIZABLE);
+    }
+    long maxAge = maxAgeNanos(request);
+    return maxAge < 0 ? read.apply(consistency(request)) : replica.freshness.read(maxAge, read);
+  }
+
+  // On the apply thread. Only on request, because a client of release 0.1.0 would misread it.
+  private GroupResponse positioned(GroupRequest request, GroupResponse result) {
+    if (!result.isOk() || !request.consistency().equals(POSITIONED)) {
+      return result;
+    }
+    long position = replica.lifecycle.applier.statePosition();
+    return new GroupResponse(Status.OK, false, result.body(), 0, 0, null, position);
+  }
+
+  /** Returns the max age of a stale query, or -1 if it has none. */
+  private static long maxAgeNanos(GroupRequest request) {
+    if (!request.consistency().endsWith("ms")) {
+      return -1;
+    }
+    Matcher age = MAX_AGE.matcher(request.consistency());
+    return age.matches() ? TimeUnit.MILLISECONDS.toNanos(Long.parseLong(age.group(1))) : -1;
+  }
+
   private static ReadConsistency consistency(GroupRequest request) {
-    return switch (request.consistency()) {
-      case "", "linearizable" -> ReadConsistency.LINEARIZABLE;
+    return switch (maxAgeNanos(request) < 0 ? request.consistency() : "stale") {
+      case "", "linearizable", POSITIONED -> ReadConsistency.LINEARIZABLE;
       case "lease" -> ReadConsistency.LEASE;
       case "stale" -> ReadConsistency.STALE;
       default ->
           throw new IllegalArgumentException(
               "consistency: "
                   + request.consistency()
-                  + " (expected: linearizable, lease or stale)");
+                  + " (expected: linearizable, positioned, lease, stale, or one like stale-500ms)");
     };
   }
 
@@ -296,12 +344,14 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
   }
 
   private Flux<GroupResponse> watch(Function<S, GroupResponse> query) {
-    // The replica's own watch would stay silent for the request timeout before it fails.
-    Mono<NodeStatus> unready = replica.statuses().filter(status -> !isServing(status)).next();
     // No operator may prefetch, because the value that it holds would not be charged to any budget.
-    return replica
-        .watchDirectly(query.andThen(Watched::new))
-        .map(Watched::take)
+    return whileServing(replica.watchDirectly(query.andThen(Watched::new)).map(Watched::take));
+  }
+
+  private Flux<GroupResponse> whileServing(Flux<GroupResponse> stream) {
+    // The replica's own watch or feed would stay silent for the request timeout before it fails.
+    Mono<NodeStatus> unready = replica.statuses().filter(status -> !isServing(status)).next();
+    return stream
         .transform(TakeUntil.other(unready))
         .concatWith(Mono.fromSupplier(() -> notReady(replica.status())))
         .takeUntil(response -> !response.isOk());
@@ -400,6 +450,9 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
             case RESULT_UNAVAILABLE -> Status.RESULT_UNAVAILABLE;
           };
       return GroupResponse.failure(status, e.isIndeterminate(), message);
+    } else if (error instanceof CompactedException e) {
+      ByteString text = ByteString.copyFromUtf8(message);
+      return new GroupResponse(Status.COMPACTED, false, text, e.index(), 0, null, e.position());
     } else if (error instanceof RequestIdReusedException) {
       return GroupResponse.failure(Status.REQUEST_ID_REUSED, false, message);
     } else if (error instanceof CommandRejectedException) {

@@ -40,6 +40,7 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -500,7 +501,7 @@ public final class SnapshotManager {
     long keepFrom = index + 1;
     long catchUp =
         CatchUpEntries.count(
-            node.settings().snapshotCatchUpEntries(),
+            Math.max(node.settings().snapshotCatchUpEntries(), keepFrom - firstRetainedEntry()),
             keepFrom - storage.firstIndex(),
             shrinks || !volume.isLogWithinLimit());
     shrinks = false;
@@ -510,13 +511,14 @@ public final class SnapshotManager {
       keepFrom = Math.min(keepFrom, clusterMode.retainLogFrom());
       keepFrom = Math.min(keepFrom, applier.feed().firstNeededEntry(index));
     }
+    keepFrom = Math.max(keepFrom, skippedIndex <= index ? skippedIndex + 1 : 1);
     applier.feed().forgetBefore(keepFrom);
     compacting = true;
     // A follower whose entries are held back would otherwise need the snapshot.
     state.raft.sendDeferredAppends();
     appender.compact(
         snapshot,
-        Math.max(keepFrom, skippedIndex <= index ? skippedIndex + 1 : 1),
+        keepFrom,
         () -> {
           if (isNew) {
             log.debug("{}: took a snapshot at index {}", node, index);
@@ -531,6 +533,15 @@ public final class SnapshotManager {
           space.measure();
           serve();
         });
+  }
+
+  /** Returns the first entry within the feeds' retention, or {@link Long#MAX_VALUE}. */
+  private long firstRetainedEntry() {
+    long millis = TimeUnit.MILLISECONDS.convert(node.settings().feedRetention());
+    // The hosts' catalog has no feeds.
+    return millis > 0 && clusterMode.hasTime() && node.group() >= 0
+        ? applier.feed().firstEntrySince(applier.time().extrapolatedMillis() - millis)
+        : Long.MAX_VALUE;
   }
 
   private void deleteUnused() {

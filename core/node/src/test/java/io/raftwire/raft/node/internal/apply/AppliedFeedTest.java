@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.CompactedException;
-import io.raftwire.raft.node.Applied;
+import io.raftwire.raft.client.Applied;
 import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.SlowSubscriberException;
 import io.raftwire.raft.node.StateMachine;
@@ -19,12 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.test.subscriber.TestSubscriber;
 
@@ -35,10 +33,16 @@ class AppliedFeedTest {
   private static final int QUARTER = (256 << 10) - 256;
 
   private final Effects effects = new Effects();
+  private final List<Long> cursors = new ArrayList<>();
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private final Sinks.Empty<Void> terminated = Sinks.empty();
   private final AppliedFeed<String, String> feed =
-      new AppliedFeed<>(effects, 0, tasks::add, terminated.asMono());
+      new AppliedFeed<>(
+          effects,
+          () -> cursors.stream().mapToLong(index -> index),
+          0,
+          tasks::add,
+          terminated.asMono());
   private final List<Entry> log = new ArrayList<>();
 
   /**
@@ -79,7 +83,7 @@ class AppliedFeedTest {
         }
         case "stop" -> terminated.emitEmpty(Sinks.EmitFailureHandler.FAIL_FAST);
         case "fail" -> terminated.emitError(new IOException(), Sinks.EmitFailureHandler.FAIL_FAST);
-        case "install" -> feed.skip(log.size() + 1, log.size() + 1);
+        case "install" -> feed.skip(Positions.of(log.size()) + 1);
         case "cancel" -> subscriber.cancel();
         case "1", "2", "9" -> subscriber.request(Long.parseLong(step));
         default -> apply(step);
@@ -152,48 +156,15 @@ class AppliedFeedTest {
     assertThat(feed.firstNeededEntry(4 + 2 * 4096)).isEqualTo(Long.MAX_VALUE);
   }
 
-  @ParameterizedTest(name = "from {0}")
-  @CsvSource({"1, abcdefg", "1000, bcdefg", "1001, cdefg", "3999, fg", "4000, g"})
-  void aReaderOfTheLogGetsEachCommandFromItsPosition(long position, String expected) {
-    apply("ab c de fg");
-    StringBuilder received = new StringBuilder();
-
-    from(position).subscribe(applied -> received.append(applied.command().orElseThrow()));
-
-    assertThat(received).hasToString(expected);
-  }
-
   @Test
-  void aCompactionKeepsWhatAReaderHasNotReadUntilItCancels() {
+  void aCompactionKeepsWhatAFeedHasNotRead() {
     apply("a @ b c @");
-    TestSubscriber<?> reader = subscribe(from(3000));
+
+    cursors.add(3L);
     assertThat(feed.firstNeededEntry(3)).isEqualTo(2);
 
-    reader.request(9);
+    cursors.set(0, 4L);
     assertThat(feed.firstNeededEntry(3)).isEqualTo(4);
-
-    reader.cancel();
-    assertThat(feed.firstNeededEntry(3)).isEqualTo(Long.MAX_VALUE);
-  }
-
-  @ParameterizedTest(name = "installed: {0}")
-  @CsvSource({"false", "true"})
-  void aReaderCannotStartBeforeACompactionOrAnInstalledSnapshot(boolean installed) {
-    apply("a @ b @ c");
-    if (installed) {
-      feed.skip(1, 2);
-    } else {
-      feed.forgetBefore(3);
-    }
-    List<String> signals = new ArrayList<>();
-
-    for (long position : new long[] {2000, 2001}) {
-      from(position)
-          .subscribe(
-              each -> signals.add(each.command().orElseThrow()), e -> signals.add(describe(e)));
-    }
-
-    assertThat(signals).containsExactly("compacted(2)", "c");
   }
 
   /** Applies entries; "@" takes a snapshot. */
@@ -209,6 +180,7 @@ class AppliedFeedTest {
       long position = Positions.of(index) - word.length();
       for (String command : word.split("", word.length())) {
         StateMachine.Context call = new StateMachine.Context(++position, 1, Instant.EPOCH, false);
+        effects.mark(position, Instant.EPOCH, 1);
         feed.stage(call, command, "", QUARTER, afterFlush);
         effects.passed(position);
         ByteString bytes = ByteString.copyFromUtf8(command);
@@ -219,21 +191,6 @@ class AppliedFeedTest {
       log.add(Entry.newBuilder().setIndex(index).setTerm(1).setData(data).build());
       afterFlush.forEach(Runnable::run);
     }
-  }
-
-  /** Reads the log, two entries at a time. */
-  private Flux<Applied<String, @Nullable Void>> from(long position) {
-    return feed.from(
-            position,
-            false,
-            entry -> SessionCommand.decode(entry.getData()),
-            ByteString::toStringUtf8,
-            index ->
-                index > log.size()
-                    ? Mono.never()
-                    : Mono.just(
-                        log.subList((int) index - 1, (int) Math.min(index + 1, log.size()))))
-        .take(20, false);
   }
 
   private static <T> TestSubscriber<T> subscribe(Flux<T> flux) {

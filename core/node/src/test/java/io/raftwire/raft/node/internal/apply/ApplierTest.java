@@ -5,14 +5,17 @@ package io.raftwire.raft.node.internal.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.group.FeedEvent;
 import io.raftwire.group.GroupRequest;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.Wakeups;
 import io.raftwire.raft.CompactedException;
+import io.raftwire.raft.MemoryStorage;
+import io.raftwire.raft.client.Applied;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.CommandRejectedException;
+import io.raftwire.raft.client.internal.Feeds;
 import io.raftwire.raft.internal.concurrent.ElasticPool;
-import io.raftwire.raft.node.Applied;
 import io.raftwire.raft.node.DurableStateMachine;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.Positions;
@@ -877,18 +880,20 @@ class ApplierTest {
   }
 
   private TestSubscriber<Applied<String, @Nullable Void>> readLog(long position) {
-    return subscribe(
-        applier
-            .feed()
-            .from(
-                position,
-                true,
-                entry -> SessionCommand.decode(entry.getData()),
-                ByteString::toStringUtf8,
-                index ->
-                    index > log.size()
-                        ? Mono.never()
-                        : Mono.just(log.subList((int) index - 1, log.size()))));
+    MemoryStorage storage = new MemoryStorage();
+    storage.append(log);
+    var source =
+        new FeedPages.Source(storage, true, entry -> SessionCommand.decode(entry.getData()));
+    applier.pages().open(source, memory.feeds().share());
+    TestSubscriber<Applied<String, @Nullable Void>> reader =
+        subscribe(
+            applier
+                .pages()
+                .from(position)
+                .concatMapIterable(page -> FeedEvent.decode(page.events()))
+                .map(event -> Feeds.decode(event, Codec.STRING)));
+    run();
+    return reader;
   }
 
   private void capture(boolean withData) {

@@ -5,8 +5,9 @@ package io.raftwire.raft.node.internal.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.raft.CompactedException;
+import io.raftwire.group.FeedEvent;
 import io.raftwire.raft.node.Positions;
+import io.raftwire.raft.node.internal.proto.EffectsRecord;
 import io.raftwire.raft.node.internal.session.SessionCommand;
 import io.raftwire.raft.node.internal.time.Timestamps;
 import io.raftwire.raftpb.Entry;
@@ -14,7 +15,6 @@ import io.raftwire.raftpb.EntryType;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -26,13 +26,13 @@ import org.junit.jupiter.params.provider.ValueSource;
  * In a script, a word is an entry with a command for each letter. A small letter takes effect. "-"
  * is an empty entry, "+" a configuration change, "!" a deadline that fires, and "?" one that does
  * not. "=" resets the time. "@" is a snapshot's anchor, and "/3" forgets the entries before index
- * 3.
+ * 3. "^" restarts from a snapshot, and "#" from one that a restore has given the next index.
  */
 class EffectsTest {
 
-  private final Effects effects = new Effects();
+  private Effects effects = new Effects();
   private final List<Entry> log = new ArrayList<>();
-  private final List<Effects.Call> calls = new ArrayList<>();
+  private final List<FeedEvent> calls = new ArrayList<>();
   private long millis;
 
   @ParameterizedTest(name = "{0}")
@@ -50,7 +50,11 @@ class EffectsTest {
           nor before the next anchor   | ab c DE @ f /2   | 2001 | f
           unless that was an effect    | ab c DE @ f /2   | 2000 | compacted
           an earlier index is ignored  | a @ b c /2 /1    | 1001 | b c
-          nothing may have been marked | A B /2 c         | 1000 | compacted
+          entries without effect may go| a B C /3 d       | 1001 | d
+          a restart loses nothing      | aB Cd ^ e ^ fG   | 1    | a d e f
+          and brings nothing back      | a @ b /2 ^ c     | 1000 | compacted
+          a restore keeps no position  | a B # c          | 1001 | compacted
+          but serves its own           | a B # c          | 3001 | c
           """)
   void script(String name, String script, long from, String expected) {
     run(script);
@@ -62,7 +66,7 @@ class EffectsTest {
   void aLogThatIsNeverCompactedKeepsOnlyItsRecentEffects() {
     long last = 1L << 32;
     for (long index = 1 << 20; index <= last; index += 1 << 20) {
-      effects.mark(Positions.of(index), Instant.EPOCH);
+      effects.mark(Positions.of(index), Instant.EPOCH, 0);
     }
 
     long recent = last - (1 << 23);
@@ -75,7 +79,7 @@ class EffectsTest {
     run("a");
     for (long position = 1001; position <= Positions.of(40_000); position++) {
       if (position % Positions.PER_ENTRY == 0) {
-        effects.mark(position, Instant.EPOCH);
+        effects.mark(position, Instant.EPOCH, 0);
       }
       effects.passed(position);
     }
@@ -127,6 +131,7 @@ class EffectsTest {
       for (int i = 0; i < 100; i++) {
         run(words.get(random.nextInt(words.size())));
       }
+      run(random.nextBoolean() ? "^" : "-");
       effects.forgetBefore(snapshot + 1);
       for (int i = 0; i < 20; i++) {
         long from = Positions.of(snapshot + random.nextInt(1, 100)) - random.nextInt(-1, 90);
@@ -140,6 +145,13 @@ class EffectsTest {
     for (String word : script.split(" ", -1)) {
       if (word.equals("@")) {
         effects.anchor(log.size() + 1, Instant.ofEpochMilli(millis));
+      } else if (word.equals("^") || word.equals("#")) {
+        EffectsRecord stored = effects.capture(log.size(), Instant.ofEpochMilli(millis));
+        if (word.equals("#")) {
+          apply("-");
+        }
+        effects = new Effects();
+        effects.load(log.size(), stored);
       } else if (word.startsWith("/")) {
         effects.forgetBefore(Long.parseLong(word.substring(1)));
       } else {
@@ -173,31 +185,27 @@ class EffectsTest {
       position++;
       if (Character.isLowerCase(each) || each == '!') {
         Instant time = Instant.ofEpochMilli(millis);
-        effects.mark(position, time);
-        Optional<ByteString> command =
-            hasCommands ? Optional.of(ByteString.copyFromUtf8("" + each)) : Optional.empty();
-        calls.add(new Effects.Call(position, 1, time, command));
+        effects.mark(position, time, 1);
+        ByteString command = hasCommands ? ByteString.copyFromUtf8("" + each) : null;
+        calls.add(new FeedEvent(position, 1, millis, command));
       }
       effects.passed(position);
     }
   }
 
-  private List<Effects.Call> read(long from) {
+  private List<FeedEvent> read(long from) {
     Effects.Reader reader =
         effects
         .new Reader(true, entry -> SessionCommand.decode(Timestamps.remove(entry.getData())));
-    return reader.read(log.subList((int) reader.start(from) - 1, log.size())).stream()
-        .filter(call -> call.position() >= from)
-        .toList();
+    return reader.read(log.stream().skip(reader.next(from) - 1).toList(), from);
   }
 
   private String describe(long from) {
-    try {
-      return read(from).stream()
-          .map(call -> call.command().map(ByteString::toStringUtf8).orElse("!"))
-          .collect(Collectors.joining(" "));
-    } catch (CompactedException e) {
-      return "compacted";
-    }
+    List<FeedEvent> events = read(from);
+    return events == null
+        ? "compacted"
+        : events.stream()
+            .map(event -> event.command() == null ? "!" : event.command().toStringUtf8())
+            .collect(Collectors.joining(" "));
   }
 }

@@ -29,7 +29,7 @@ class WatchesTest {
   private final Queue<Runnable> turns = new ArrayDeque<>();
   private final SerialExecutor thread =
       new SerialExecutor(turns::add, () -> this.watches.run(), Throwable::printStackTrace);
-  private final Watches watches = new Watches(replica.node, thread);
+  private final Watches watches = new Watches(replica.node, thread, cause -> {});
   private final Map<String, Disposable> subscriptions = new HashMap<>();
   private final StringBuilder events = new StringBuilder();
   private int value;

@@ -192,19 +192,6 @@ class MailboxTest {
   }
 
   @Test
-  void readAppliedEmitsOnceItsLastEntryIsApplied() {
-    replica.follow();
-    replica.hold(Pool.APPLY);
-    replica.append("a");
-    Call<List<Entry>> read = replica.call(mailbox().readApplied(4, 1000));
-    assertThat(read.outcome()).isEqualTo(PENDING);
-
-    replica.release(Pool.APPLY);
-
-    assertThat(read.value()).extracting(Entry::getIndex).containsExactly(4L, 5L);
-  }
-
-  @Test
   void aCancelledQueryAndFinishedWorkReturnTheirMemory() {
     replica.follow();
     MemoryBudget budget = replica.host().shared().memory().requests();

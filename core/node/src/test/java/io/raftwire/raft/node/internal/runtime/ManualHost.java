@@ -116,6 +116,7 @@ public final class ManualHost implements Environment {
             /* snapshotCount= */ 20,
             settings.minSnapshotInterval,
             /* snapshotCatchUpEntries= */ 8,
+            /* feedRetention= */ Duration.ZERO,
             settings.maxLogBytes,
             /* maxConcurrentSnapshots= */ 2,
             usual.threads(),

@@ -192,6 +192,7 @@ final class ManualLog implements Environment, HostRecorder {
         usual.snapshotCount(),
         usual.minSnapshotInterval(),
         usual.snapshotCatchUpEntries(),
+        usual.feedRetention(),
         maxLogBytes,
         usual.maxConcurrentSnapshots(),
         /* threads= */ 1,

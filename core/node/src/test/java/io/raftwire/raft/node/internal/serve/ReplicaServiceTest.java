@@ -26,6 +26,7 @@ import io.raftwire.raft.node.internal.lifecycle.DefaultRaftNode;
 import io.raftwire.raft.node.internal.lifecycle.NodeSpec;
 import io.raftwire.raft.node.internal.lifecycle.ScriptedReplica;
 import io.raftwire.raft.node.internal.lifecycle.ScriptedReplica.Call;
+import io.raftwire.raft.node.internal.read.Freshness;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import java.io.IOException;
 import java.util.Map;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import reactor.core.publisher.Mono;
 
 /** After {@code lead} or {@code follow}, the log is applied up to index 4. */
 class ReplicaServiceTest {
@@ -111,6 +113,7 @@ class ReplicaServiceTest {
     "NO_LEADER,     true,  QUERY,   stale, 4, true",
     "NO_LEADER,     true,  QUERY,   stale, 5, false",
     "NO_LEADER,     false, QUERY,   stale, 0, false",
+    "NO_LEADER,     true,  QUERY,   stale-9ms, 0, false",
     "NO_LEADER,     true,  QUERY,   lease, 0, false",
     "NO_LEADER,     true,  WATCH,   stale, 0, false",
     "LAGGING,       true,  QUERY,   stale, 0, false"
@@ -122,7 +125,11 @@ class ReplicaServiceTest {
     NodeStatus status =
         new NodeStatus(RaftRole.FOLLOWER, Optional.empty(), 2, 9, 4, condition, false, members);
 
-    assertThat(ReplicaService.accepts(status, request(kind, "", level, 0).withMinIndex(index)))
+    Freshness unproven = new Freshness(() -> 0, Mono::never);
+
+    assertThat(
+            ReplicaService.accepts(
+                status, unproven, request(kind, "", level, 0).withMinIndex(index)))
         .isEqualTo(accepted);
   }
 

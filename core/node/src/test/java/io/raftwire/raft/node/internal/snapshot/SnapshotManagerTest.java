@@ -10,7 +10,6 @@ import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.file.DurableFiles;
-import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.RaftConfig;
 import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.RawNode;
@@ -23,6 +22,7 @@ import io.raftwire.raft.node.internal.LoggedLines;
 import io.raftwire.raft.node.internal.TestPeers;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.apply.Applier;
+import io.raftwire.raft.node.internal.apply.FeedPages;
 import io.raftwire.raft.node.internal.apply.Skips;
 import io.raftwire.raft.node.internal.concurrent.MemoryBudget;
 import io.raftwire.raft.node.internal.concurrent.Permits;
@@ -77,10 +77,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import reactor.core.Disposable;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.test.StepVerifier;
+import reactor.test.subscriber.TestSubscriber;
 
 /**
  * A leader whose log has 100 entries, of which a test passes some to the applier. A snapshot is due
@@ -491,16 +489,15 @@ class SnapshotManagerTest {
   }
 
   @Test
-  void theFeedHasTheEntriesThatASubscriberHasYetToReadAndNoEarlierOnes() throws IOException {
+  void theLogKeepsTheEntriesThatAFeedHasYetToRead() throws IOException {
     start(false);
-    Disposable slow = feedFrom(5).subscribe();
+    TestSubscriber<?> slow = feedFrom(6);
     apply(20);
     assertThat(log.firstIndex()).isEqualTo(6);
-    slow.dispose();
+    slow.cancel();
+    apply(40);
 
-    StepVerifier.create(feedFrom(5))
-        .expectError(CompactedException.class)
-        .verify(Duration.ofSeconds(1));
+    assertThat(log.firstIndex()).isEqualTo(33);
   }
 
   @Test
@@ -1017,16 +1014,14 @@ class SnapshotManagerTest {
     return applied;
   }
 
-  /** Returns a feed that reads one entry, and then waits. */
-  private Flux<?> feedFrom(long first) {
+  /** Subscribes to a feed without demand. */
+  private TestSubscriber<FeedPages.Page> feedFrom(long index) {
+    var source = new FeedPages.Source(log, false, entry -> List.of());
+    applier.pages().open(source, new MemoryBudget(1, 1, () -> 1).share());
     return applier
-        .feed()
-        .from(
-            Positions.of(first),
-            false,
-            entry -> List.of(),
-            bytes -> 0L,
-            index -> index == first ? Mono.just(List.of(entry(index))) : Mono.never());
+        .pages()
+        .from(Positions.of(index))
+        .subscribeWith(TestSubscriber.builder().initialRequest(0).<FeedPages.Page>build());
   }
 
   private static List<Permits.Permit> takeAll(Permits permits) {
