@@ -307,7 +307,7 @@ public enum RaftwireMeter implements DocumentedMeter {
       "raftwire.client.requests",
       COUNTER,
       "requests",
-      "Commands, queries and watches to which the client port has responded, by status",
+      "Commands, queries, watches and feeds to which the client port has responded, by status",
       KIND,
       STATUS),
   /** What the client port uses. */

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.integration.testkit.ClusterFixture;
 import io.raftwire.integration.testkit.Sum;
-import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.client.Applied;
+import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
 import java.io.IOException;

@@ -13,9 +13,8 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
 import io.raftwire.integration.testkit.ClusterFixture;
 import io.raftwire.integration.testkit.Sum;
-import io.raftwire.raft.CompactedException;
-import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.client.Applied;
+import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.SlowSubscriberException;
@@ -111,18 +110,6 @@ class SubscriberIsolationTest extends ClusterFixture {
     assertThat(commands).extracting(Applied::position).startsWith(first).endsWith(last);
     assertFails(Mono.when(restarted.applied(last + 1), restarted.stop()), Reason.NOT_RUNNING);
     assertThatIllegalArgumentException().isThrownBy(() -> restarted.applied(0));
-  }
-
-  @Test
-  void aSubscriberCannotResumeFromWhatADurableStateMachineHadStored() {
-    kind = Sum.Kind.EAGER;
-    cluster.start(1);
-    add(1, 1);
-    long position = cluster.stateMachine(1).position;
-    RaftNode<Long, Long, Sum> restarted = cluster.create(1, builder -> {});
-    get(restarted.start());
-
-    assertFails(restarted.applied(position).next()).isInstanceOf(CompactedException.class);
   }
 
   @Test

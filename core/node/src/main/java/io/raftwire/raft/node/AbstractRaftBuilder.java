@@ -81,8 +81,8 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
   private long snapshotCount = 100_000;
   private Duration minSnapshotInterval = Duration.ofSeconds(10);
   private long snapshotCatchUpEntries = CatchUpEntries.DEFAULT;
-  private @Nullable Duration feedRetention;
-  private Duration defaultFeedRetention = Duration.ofSeconds(10);
+  private Duration feedRetention = Duration.ofSeconds(10);
+  private boolean hasFeedRetention;
   private long maxLogBytes;
   private @Nullable Environment environment;
   @Nullable ClientPort clientPort;
@@ -286,7 +286,7 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
    */
   public B snapshotCatchUpEntries(long entries) {
     this.snapshotCatchUpEntries = atLeast(0, "snapshotCatchUpEntries", entries);
-    this.defaultFeedRetention = Duration.ZERO;
+    this.feedRetention = hasFeedRetention ? feedRetention : Duration.ZERO;
     return self();
   }
 
@@ -305,6 +305,7 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
     Objects.requireNonNull(retention, "retention");
     Arguments.check(!retention.isNegative(), "feedRetention", retention, "at least 0");
     this.feedRetention = retention;
+    this.hasFeedRetention = true;
     return self();
   }
 
@@ -425,7 +426,7 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
         snapshotCount,
         minSnapshotInterval,
         snapshotCatchUpEntries,
-        Objects.requireNonNullElse(feedRetention, defaultFeedRetention),
+        feedRetention,
         maxLogBytes,
         snapshots,
         threads,

@@ -71,6 +71,8 @@ abstract class Fixture {
   RaftHostBuilder<Long, Long, Sum> hostBuilder;
   RaftNode<Long, Long, Sum> node;
   RaftGroup<String, Long, String, Long> jobs;
+  RaftGroup<Long, Long, String, Long> group;
+  long position;
 
   EtcdCluster cluster;
   ByteString key;

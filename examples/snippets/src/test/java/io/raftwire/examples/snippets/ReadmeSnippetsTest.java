@@ -59,6 +59,7 @@ class ReadmeSnippetsTest {
               "io.raftwire.metrics.driver.*",
               "io.raftwire.metrics.node.*",
               "io.raftwire.multiplex.*",
+              "io.raftwire.raft.CompactedException",
               "io.raftwire.raft.catalog.*",
               "io.raftwire.raft.client.*",
               "io.raftwire.raft.driver.*",

@@ -49,7 +49,7 @@ record SumMember(
   // No request times out, however slow the machine is.
   static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  static final class Sum implements StateMachine<Long, Long>, Queryable<String, Long> {
+  static class Sum implements StateMachine<Long, Long>, Queryable<String, Long> {
     private long value;
 
     @Override

@@ -176,15 +176,15 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
         .hide()
         // The next page travels while the subscriber works on this one.
         .publishOn(results, 1)
-        .concatMap(DefaultRaftGroup::events, 0)
-        .concatMapDelayError(event -> OrderedCommands.inTurn(event, results), false, 0)
+        .concatMap(this::events, 0)
         .map(event -> Feeds.decode(event, codecs.commands()))
         .onErrorStop();
   }
 
-  private static Flux<FeedEvent> events(GroupResponse page) {
+  private Flux<FeedEvent> events(GroupResponse page) {
     return page.isOk()
         ? Flux.fromIterable(FeedEvent.decode(Objects.requireNonNull(page.body())))
+            .concatMap(event -> OrderedCommands.inTurn(event, results), 0)
         : Flux.error(toException(page));
   }
 

@@ -182,7 +182,7 @@ public final class RequestRouter implements GroupService {
     private boolean indeterminate;
     private boolean hostOverloaded;
     private String problem = "";
-    // The processes that cannot serve a feed's next page, and the last one's reason.
+    // The processes that cannot serve a feed's next page, and why not.
     private volatile List<Destination> lacking = List.of();
     private @Nullable GroupResponse lack;
     // Whether the present attempt is a stream that has emitted a value, and so has no deadline.
@@ -415,7 +415,8 @@ public final class RequestRouter implements GroupService {
             && (status == Status.COMPACTED || status == Status.REJECTED)) {
           restartIfWatching();
           lacking = Stream.concat(lacking.stream(), Stream.of(from.to)).toList();
-          lack = response;
+          // A subscriber can recover from a position that is gone, but not from an old release.
+          lack = lack == null || status == Status.COMPACTED ? response : lack;
         } else if (status == Status.NO_LEADER
             || status == Status.NOT_RUNNING
             || status == Status.HOST_OVERLOADED

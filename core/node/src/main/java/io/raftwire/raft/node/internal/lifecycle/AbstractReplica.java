@@ -268,8 +268,10 @@ public abstract class AbstractReplica<C, R extends @Nullable Object, S extends S
     return IsolatedSubscriber.protect(
         pages(fromPosition)
             .publishOn(node.scheduler(Environment.Pool.RESULTS), 1)
-            .concatMapDelayError(
-                page -> Flux.fromIterable(FeedEvent.decode(page.events())), false, 0)
+            .map(page -> Flux.fromIterable(FeedEvent.decode(page.events())))
+            // As a signal, a failure would overtake the rest of the page before it.
+            .onErrorResume(failure -> Mono.just(Flux.error(failure)))
+            .concatMap(events -> events, 0)
             .map(event -> Feeds.decode(event, commands))
             // The subscriber's onErrorContinue would leave gaps in the feed.
             .onErrorStop(),

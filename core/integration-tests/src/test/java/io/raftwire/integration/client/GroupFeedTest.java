@@ -1,0 +1,103 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.integration.client;
+
+import static io.raftwire.integration.client.RaftGroupTest.CODECS;
+import static io.raftwire.integration.testkit.ClusterFixture.WAIT;
+import static io.raftwire.integration.testkit.ClusterFixture.assertFails;
+import static io.raftwire.integration.testkit.ClusterFixture.change;
+import static io.raftwire.integration.testkit.ClusterFixture.get;
+import static io.raftwire.integration.testkit.ClusterFixture.id;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftwire.integration.testkit.HostFixture;
+import io.raftwire.raft.CompactedException;
+import io.raftwire.raft.client.Positioned;
+import io.raftwire.raft.client.RaftClient;
+import io.raftwire.raft.client.RaftGroup;
+import io.raftwire.raft.client.UnknownGroupException;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+@Tag("long")
+class GroupFeedTest extends HostFixture {
+
+  GroupFeedTest() {
+    clientPorts = true;
+  }
+
+  private RaftGroup<Long, Long, Long, Long> handle(int host) {
+    return host(host).group(0);
+  }
+
+  private RaftClient<Long, Long, Long, Long> client(int host) {
+    return RaftClient.builder(CODECS)
+        .urls(clientUrl(host))
+        .connector(network.connector())
+        .requestTimeout(WAIT)
+        .build();
+  }
+
+  private static Mono<List<Long>> commands(RaftGroup<Long, ?, ?, ?> group, long from, int count) {
+    return group.applied(from).map(each -> each.command().orElseThrow()).take(count).collectList();
+  }
+
+  private void propose(int first, int count) {
+    get(handle(5).proposeAll(Flux.range(first, count).map(Long::valueOf)).then());
+  }
+
+  @Test
+  void aFeedContinuesThroughAMoveAndAKilledHost() {
+    start(1, 2, 3, 4, 5);
+    create(1, 1, 2, 3);
+    try (var client = client(2)) {
+      var feeds =
+          Flux.just(handle(1), handle(5), client.group(0))
+              .flatMap(group -> commands(group, 1, 900))
+              .collectList()
+              .toFuture();
+
+      propose(1, 300);
+      get(change(host(5).admin().moveReplica(0, id(1), id(4))));
+      propose(301, 300);
+      get(host(2).kill());
+      propose(601, 300);
+
+      List<Long> all = LongStream.rangeClosed(1, 900).boxed().toList();
+      assertThat(get(Mono.fromFuture(feeds))).containsExactly(all, all, all);
+    }
+  }
+
+  @Test
+  void aPositionIsGoneOnlyIfNoReplicaHasIt() {
+    settings = builder -> builder.snapshotCatchUpEntries(0);
+    start(1, 2, 3, 4, 5);
+    create(1, 1, 2, 3);
+    propose(1, 3);
+    Positioned<Long> state = get(handle(4).readWithPosition(1L));
+    try (var client = client(1)) {
+      List<RaftGroup<Long, Long, Long, Long>> groups =
+          List.of(handle(1), handle(4), client.group(0));
+
+      for (int host = 1; host <= 3; host++) {
+        groups.forEach(group -> assertThat(get(commands(group, 1, 3))).containsExactly(1L, 2L, 3L));
+        get(node(host, 0).readIndex().then(node(host, 0).snapshot()));
+      }
+
+      propose(4, 1);
+      assertThat(state.value()).isEqualTo(6);
+      for (var group : groups) {
+        assertFails(commands(group, 2, 1))
+            .hasMessageContainingAll("position 2 is gone", "readWithPosition")
+            .isInstanceOfSatisfying(
+                CompactedException.class, gone -> assertThat(gone.position()).isEqualTo(2));
+        assertThat(get(commands(group, state.position() + 1, 1))).containsExactly(4L);
+      }
+      assertFails(commands(client.group(9), 1, 1)).isInstanceOf(UnknownGroupException.class);
+    }
+  }
+}
