@@ -281,8 +281,8 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
   }
 
   /**
-   * Sets how many entries before a snapshot stay in the log for slow followers. They serve feeds
-   * too. Default 5,000.
+   * Sets how many entries before a snapshot stay in the log for slow followers. Except for up to
+   * 256 of the oldest, they serve feeds too. Default 5,000.
    */
   public B snapshotCatchUpEntries(long entries) {
     this.snapshotCatchUpEntries = atLeast(0, "snapshotCatchUpEntries", entries);
