@@ -3,6 +3,7 @@
 package io.raftwire.group;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import java.util.Map;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param leader the id of the process that leads the group, or 0. A watch's values have none.
  * @param cluster the responder's cluster; only for a {@code PING} or a {@code LOCATE} of a client
  * @param position the last one that a feed's page or a positioned query covers; the one that is
- *     gone, if the status is {@code COMPACTED}; and otherwise 0
+ *     gone, if the status is {@code COMPACTED}, or may be gone, if it is {@code NO_LEADER}; and
+ *     otherwise 0
  */
 public record GroupResponse(
     Status status,
@@ -100,6 +102,16 @@ public record GroupResponse(
   /** Returns a failure. */
   public static GroupResponse failure(Status status, boolean indeterminate, String message) {
     return new GroupResponse(status, indeterminate, ByteString.copyFromUtf8(message), 0, 0, null);
+  }
+
+  /**
+   * Returns a copy with another status.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public GroupResponse withStatus(Status next) {
+    return new GroupResponse(next, indeterminate, body, index, leader, cluster, position);
   }
 
   /** Returns whether the request has succeeded. */

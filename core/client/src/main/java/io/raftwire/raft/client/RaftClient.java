@@ -240,7 +240,7 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
     }
 
     @Override
-    public boolean movesStreams() {
+    public boolean moves(GroupRequest stream, PeerUrl from) {
       return roundTrips != null;
     }
 
@@ -350,8 +350,9 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
 
     /**
      * Sets whether queries, watches and feeds go to the nearest member that serves them; by default
-     * they go to the leader. Commands always go to the leader. A query keeps its consistency, so
-     * only a {@code STALE} one or one with a max age saves the round trip to a far leader.
+     * they go to the leader, once a response has named it. Commands always prefer the leader. A
+     * query keeps its consistency, so only a {@code STALE} one or one with a max age saves the
+     * round trip to a far leader.
      *
      * <p>The client then connects to all members, and measures its round trips twice per request
      * timeout. Those within 5 ms or a quarter of the shortest count as equal, and among them it

@@ -118,8 +118,9 @@ public interface RaftGroup<C, R extends @Nullable Object, Q, V extends @Nullable
 
   /**
    * Runs a {@code STALE} query that also sees each command that completed more than a max age
-   * before. A replica proves that by its last exchange with the leader, on its own monotonic clock.
-   * If that is too old, it asks the leader first. If it has no leader, it refuses.
+   * before. A replica proves that by the last time at which it has asked the leader for such a
+   * query, on its own monotonic clock. If that is too long ago, as for its first one, it asks the
+   * leader first, and refuses if it has none. While queries keep coming, it asks in the background.
    *
    * @param maxAge at least 0, in whole milliseconds
    * @throws IllegalArgumentException if the max age is negative
@@ -166,7 +167,7 @@ public interface RaftGroup<C, R extends @Nullable Object, Q, V extends @Nullable
    *     position any more, or if that is from before a restore or a force. Fails with an {@link
    *     AccessDeniedException} unless the client port allows feeds, and like a watch if no replica
    *     serves it for the request timeout.
-   * @throws IllegalArgumentException if the position is below 1
+   * @throws IllegalArgumentException if the position is below 1, or is {@link Long#MAX_VALUE}
    */
   @CheckReturnValue
   Flux<Applied<C, @Nullable Void>> applied(long fromPosition);

@@ -5,18 +5,24 @@ package io.raftwire.integration.client;
 import static io.raftwire.integration.client.RaftGroupTest.CODECS;
 import static io.raftwire.integration.testkit.ClusterFixture.WAIT;
 import static io.raftwire.integration.testkit.ClusterFixture.assertFails;
+import static io.raftwire.integration.testkit.ClusterFixture.await;
 import static io.raftwire.integration.testkit.ClusterFixture.change;
 import static io.raftwire.integration.testkit.ClusterFixture.get;
 import static io.raftwire.integration.testkit.ClusterFixture.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.group.GroupRequest;
 import io.raftwire.integration.testkit.HostFixture;
 import io.raftwire.raft.CompactedException;
+import io.raftwire.raft.catalog.GroupHealth;
 import io.raftwire.raft.client.Positioned;
 import io.raftwire.raft.client.RaftClient;
 import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.UnknownGroupException;
+import io.raftwire.testkit.Retries;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,6 +75,76 @@ class GroupFeedTest extends HostFixture {
 
       List<Long> all = LongStream.rangeClosed(1, 900).boxed().toList();
       assertThat(get(Mono.fromFuture(feeds))).containsExactly(all, all, all);
+    }
+  }
+
+  @Test
+  void aForwardedFeedReturnsToTheReplicaOfItsOwnHost() {
+    start(1, 2, 3);
+    create(1, 1, 2, 3);
+    get(host(1).stop());
+    AtomicInteger forwarded = new AtomicInteger();
+    forwards =
+        (request, responses) ->
+            request.kind() != GroupRequest.Kind.FEED
+                ? responses
+                : Flux.using(
+                    forwarded::incrementAndGet,
+                    count -> responses,
+                    count -> forwarded.decrementAndGet());
+    settings = builder -> builder.requestTimeout(Duration.ofSeconds(1));
+    start(1);
+    awaitReady(1);
+    get(host(1).stopGroup(0));
+    var feed = commands(handle(1), 1, 1).retryWhen(Retries.AFTER_PAUSE).toFuture();
+    await(() -> forwarded.get() == 1);
+
+    get(host(1).startGroup(0));
+
+    await(() -> forwarded.get() == 0);
+    get(handle(2).propose(5L));
+    assertThat(get(Mono.fromFuture(feed))).containsExactly(5L);
+  }
+
+  @Test
+  void aFeedWaitsForTheOnlyReplicaThatHasItsPosition() {
+    settings = builder -> builder.snapshotCatchUpEntries(0);
+    start(1, 2, 3);
+    create(1, 1, 2, 3);
+    get(handle(1).proposeAll(Flux.just(1L, 2L, 3L)).then());
+    get(Flux.range(1, 3).concatMap(host -> node(host, 0).readIndex()).then());
+    get(node(1, 0).snapshot().then(node(2, 0).snapshot()).then(host(3).stop()));
+    awaitHealth(1, 0, GroupHealth.AT_RISK);
+
+    var feed = commands(handle(1), 1, 3).toFuture();
+    get(handle(1).propose(4L));
+    start(3);
+
+    assertThat(get(Mono.fromFuture(feed))).containsExactly(1L, 2L, 3L);
+  }
+
+  @Test
+  void aClientLearnsThatItsPositionIsGoneAlthoughAReplicaHangs() {
+    settings = builder -> builder.snapshotCatchUpEntries(0);
+    start(1, 2, 3);
+    create(1, 1, 2, 3);
+    get(handle(1).propose(1L));
+    get(
+        Flux.range(1, 3)
+            .concatMap(host -> node(host, 0).readIndex().then(node(host, 0).snapshot()))
+            .then());
+    sum(3, 0).beforeApply = gate::await;
+    get(handle(1).propose(2L));
+    await(() -> !node(3, 0).status().ready());
+
+    try (var client =
+        RaftClient.builder(CODECS)
+            .urls(clientUrl(1))
+            .connector(network.connector())
+            .requestTimeout(Duration.ofSeconds(1))
+            .build()) {
+      assertFails(commands(client.group(0), 1, 1).retryWhen(Retries.AFTER_PAUSE))
+          .isInstanceOf(CompactedException.class);
     }
   }
 

@@ -156,7 +156,7 @@ class NodeFeedTest extends ClusterFixture {
     add(1, 1);
 
     assertGone(1, position(1) + Positions.of(50));
-    assertGone(1, Long.MAX_VALUE);
+    assertGone(1, Long.MAX_VALUE - 1);
   }
 
   @Test

@@ -149,8 +149,9 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
 
   /**
    * Runs a query that sees each command that completed more than a max age before. This member
-   * proves that by its last exchange with the leader for such a read, on its own monotonic clock.
-   * If that is too old, the read is a linearizable one, and so fails without a leader.
+   * proves that by the last time at which it has asked the leader for such a read, on its own
+   * monotonic clock. If that is too long ago, as for its first one, the read is linearizable, and
+   * so fails without a leader. While reads keep coming, it asks in the background.
    *
    * @param maxAge at least 0
    * @throws IllegalArgumentException if the max age is negative
@@ -246,7 +247,7 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    *     the next command, or if the position is from another cluster, as after a restore or a
    *     force; start again with {@link #readWithPosition}. Fails with a {@link RequestException}
    *     like a {@link #watch}, so it is not silent on a member that has lost its cluster.
-   * @throws IllegalArgumentException if the position is below 1
+   * @throws IllegalArgumentException if the position is below 1, or is {@link Long#MAX_VALUE}
    */
   @CheckReturnValue
   Flux<Applied<C, @Nullable Void>> applied(long fromPosition);

@@ -287,7 +287,7 @@ public final class RaftHttpClientPort implements ClientPort {
         && NetUtil.createByteArrayFromIpAddressString(host) == null) {
       throw new Refusal(
           HttpResponseStatus.FORBIDDEN,
-          "Host: another name (expected: localhost or an IP address, since the port has no authentication)");
+          "Host: another name (expected: localhost or an IP address, since the port has no authentication); behind a proxy, replace that header, or set an authenticator");
     }
   }
 

@@ -180,9 +180,11 @@ class FeedProtocolTest {
   void aSubscriberWithoutDemandStopsTheHostAndLosesNoPage(boolean duplex) {
     AtomicLong pages = new AtomicLong();
     String command = "x".repeat(100_000);
+    AtomicLong attempts = new AtomicLong();
     service =
         request ->
             Flux.range((int) request.position(), 1_000_000)
+                .doOnSubscribe(subscription -> attempts.incrementAndGet())
                 .map(position -> page(position, event(position, command)))
                 .doOnNext(page -> pages.incrementAndGet());
     TestSubscriber<Long> slow = TestSubscriber.builder().initialRequest(0).build();
@@ -200,9 +202,10 @@ class FeedProtocolTest {
     }
 
     assertThat(slow.getReceivedOnNext()).isEqualTo(LongStream.rangeClosed(1, 20).boxed().toList());
-    if (duplex) {
-      assertThat(pages).hasValueLessThan(25);
-    }
+    // Without duplex, the sockets' buffers hold pages too.
+    assertThat(pages).hasValueLessThan(duplex ? 25 : 500);
+    // A long pause of a busy machine may break the connection.
+    assertThat(attempts).hasValueLessThan(4);
   }
 
   @Test

@@ -123,7 +123,7 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
 
   @Override
   public Mono<V> readStale(Duration maxAge, Q query) {
-    if (maxAge.isNegative()) {
+    if (Objects.requireNonNull(maxAge, "maxAge").isNegative()) {
       throw new IllegalArgumentException("maxAge: " + maxAge + " (expected: >= 0)");
     }
     String name = "stale-" + TimeUnit.MILLISECONDS.convert(maxAge) + "ms";

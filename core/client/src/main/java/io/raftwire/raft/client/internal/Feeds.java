@@ -19,8 +19,9 @@ public final class Feeds {
 
   /** Throws an {@link IllegalArgumentException} unless a feed can start at a position. */
   public static void checkStart(long position) {
-    if (position < 1) {
-      throw new IllegalArgumentException("fromPosition: " + position + " (expected: >= 1)");
+    if (position < 1 || position == Long.MAX_VALUE) {
+      throw new IllegalArgumentException(
+          "fromPosition: " + position + " (expected: 1, or a position of the group plus one)");
     }
   }
 

@@ -60,8 +60,13 @@ public final class RequestRouter implements GroupService {
       return false;
     }
 
-    /** Returns whether a running watch or feed moves to a better URL once that is up. */
-    default boolean movesStreams() {
+    /** Returns whether {@link #urls} leaves out a replica of a group because it is down. */
+    default boolean omitsReplica(long group) {
+      return false;
+    }
+
+    /** Returns whether a watch or a feed that runs at a URL moves to a better one that is up. */
+    default boolean moves(GroupRequest stream, PeerUrl from) {
       return false;
     }
   }
@@ -263,8 +268,8 @@ public final class RequestRouter implements GroupService {
     // The better process may refuse the group, so a stream tries it only once per timeout.
     private boolean hasBetterDestination(Attempt running, long now) {
       if (!request.kind().isStream()
-          || !destinations.movesStreams()
-          || now - running.startedAt < timeout.toNanos()) {
+          || now - running.startedAt < timeout.toNanos()
+          || !destinations.moves(request, running.to.url)) {
         return false;
       }
       Destination best = choose(List.of());
@@ -335,6 +340,7 @@ public final class RequestRouter implements GroupService {
 
     private boolean allLack() {
       return !lacking.isEmpty()
+          && !destinations.omitsReplica(request.group())
           && urls().stream().map(RequestRouter.this::endpoint).allMatch(lacking::contains);
     }
 
@@ -424,6 +430,9 @@ public final class RequestRouter implements GroupService {
             // A replica terminates a stream with a timeout once it lags.
             || (watching && status == Status.TIMEOUT)) {
           prepareNext(from, response);
+          // Some replicas of that host's group lack a feed's position, and it cannot ask the
+          // others.
+          lack = response.position() == 0 ? lack : response.withStatus(Status.COMPACTED);
         } else {
           done = true;
           outcome =
@@ -493,11 +502,12 @@ public final class RequestRouter implements GroupService {
           return;
         }
         done = true;
-        // Until the deadline, a process that is down or not ready may still have the position.
-        failure =
-            lack != null && (allLack || now() - deadline >= 0)
-                ? lack
-                : failure(hostOverloaded ? Status.HOST_OVERLOADED : status, why);
+        if (lack == null || isClosed() || status == Status.FORBIDDEN) {
+          failure = failure(hostOverloaded ? Status.HOST_OVERLOADED : status, why);
+        } else {
+          // Until the deadline, a process that is down or not ready may still have the position.
+          failure = allLack || now() - deadline >= 0 ? lack : lack.withStatus(Status.NO_LEADER);
+        }
       }
       complete(failure);
     }

@@ -613,6 +613,18 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
     }
 
     @Override
+    public boolean hasDownReplica(long group) {
+      return Stream.ofNullable(catalog.group(group))
+          .flatMap(GroupRecords::members)
+          .map(GroupRecords::hostOf)
+          .anyMatch(
+              id ->
+                  id.equals(config.id())
+                      ? replica(group) == null
+                      : host.monitor().report(id) == null);
+    }
+
+    @Override
     public Flux<GroupResponse> forward(PeerUrl url, GroupRequest request) {
       return router.forward(url, request);
     }

@@ -97,7 +97,9 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
   // When the exchange reaches its max age, by System.nanoTime; null unless the server has set one.
   private @Nullable Long expiry;
   private boolean uploading;
-  private boolean responded;
+  // The connection, once its response has begun.
+  private volatile @Nullable Channel responding;
+  private boolean readingPaused;
   private int age;
   private int silentTicks;
   private int idleTicks;
@@ -221,7 +223,7 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
     int code = response.status().code();
     String status = headers.get(GroupProtocol.STATUS);
     if (code == 200 && headers.contains(HttpHeaderNames.CONTENT_TYPE, Frames.MEDIA_TYPE, true)) {
-      responded = true;
+      responding = channel;
       silentTicks = 0;
       Integer maxAge = headers.getInt(GroupProtocol.MAX_AGE);
       expiry = maxAge == null ? null : System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(maxAge);
@@ -265,13 +267,13 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
     age++;
     FrameWriter open = writer;
     int blockedTicks = open == null ? 0 : open.tick();
-    silentTicks = uploading ? blockedTicks : silentTicks + 1;
+    silentTicks = uploading ? blockedTicks : readingPaused ? 0 : silentTicks + 1;
     // The response of a single request begins only once a proxy has passed all of that on.
-    long limit = settings.silentTicks() * (settings.duplex() || responded ? 1 : 4);
+    long limit = settings.silentTicks() * (settings.duplex() || responding != null ? 1 : 4);
     if (silentTicks > limit) {
       long millis = limit * Frames.KEEPALIVE_INTERVAL.toMillis();
       String advice =
-          responded || !settings.duplex()
+          responding != null || !settings.duplex()
               ? ""
               : "; behind a proxy that buffers requests, such as nginx, set duplex(false) on the connector";
       close(new RaftwireException("no response or keepalive for " + millis + " ms" + advice));
@@ -528,7 +530,7 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
 
     void demand(long count) {
       synchronized (ClientExchange.this) {
-        demand = Operators.addCap(demand, count);
+        demand = demand < 0 ? demand + count : Operators.addCap(demand, count);
       }
       askIfWanted();
     }
@@ -551,29 +553,35 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
     }
 
     void receive(GroupResponse value) {
-      // Without duplex, the host cannot wait for demand. A watch then skips values, but a feed has
-      // to resume later.
-      if (kind == Kind.FEED && !isAsked()) {
-        if (cancel()) {
-          complete(GroupResponse.failure(Status.NOT_RUNNING, false, "resume the feed"));
-        }
-        return;
-      }
       sink.next(value);
       synchronized (ClientExchange.this) {
-        demand = Math.max(0, demand - 1);
+        // A watch skips the values for which it has no demand, and a feed keeps them.
+        demand = kind == Kind.FEED ? demand - 1 : Math.max(0, demand - 1);
         asked = false;
       }
       askIfWanted();
     }
 
-    private boolean isAsked() {
-      synchronized (ClientExchange.this) {
-        return asked;
+    /** Without duplex, the host gets no {@code NEXT}, so only the socket can stop a feed. */
+    private void readIfWanted() {
+      Channel open = responding;
+      if (open == null) {
+        return;
+      } else if (!open.eventLoop().inEventLoop()) {
+        open.eventLoop().execute(this::readIfWanted);
+        return;
       }
+      synchronized (ClientExchange.this) {
+        readingPaused = demand <= 0;
+      }
+      open.config().setAutoRead(!readingPaused);
     }
 
     private void askIfWanted() {
+      if (kind == Kind.FEED && !settings.duplex()) {
+        readIfWanted();
+        return;
+      }
       synchronized (ClientExchange.this) {
         if (asked || demand == 0 || !calls.containsKey(id)) {
           return;

@@ -247,11 +247,16 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
 
   /** Loads a snapshot's sessions, and returns the position of its last command. */
   public long loadHeader(SnapshotDirectory snapshots, long index) throws IOException {
+    return loadHeader(snapshots, index, 1);
+  }
+
+  private long loadHeader(SnapshotDirectory snapshots, long index, long firstEntry)
+      throws IOException {
     SnapshotHeader header = SnapshotHeader.parseFrom(snapshots.header(index));
     sessions = new Sessions(budget::resultBytes, header);
     budget.charge(sessions);
     time.set(header.getTimeMillis());
-    effects.load(index, header.getEffects());
+    effects.load(index, header.getEffects(), firstEntry);
     skippedPosition = header.getSkippedPosition();
     lastCommandPosition =
         header.hasLastCommandPosition() ? header.getLastCommandPosition() : Positions.of(index);
@@ -384,8 +389,7 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
           Isolation.clearInterrupt();
           feed.skip(appliedPosition + 1);
           node.probe("WATCH_AFTER_SNAPSHOT", !watches.isEmpty());
-          loadHeader(snapshots, index);
-          effects.forgetBefore(index + 1);
+          loadHeader(snapshots, index, index + 1);
           restore(snapshots, index);
           reached(Positions.of(index));
           pages.skipTo(appliedPosition);

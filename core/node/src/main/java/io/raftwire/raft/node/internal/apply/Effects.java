@@ -124,8 +124,8 @@ final class Effects {
     return stored.build();
   }
 
-  /** Replaces everything with what the snapshot at an index has stored. */
-  synchronized void load(long index, EffectsRecord stored) {
+  /** Replaces everything with what the snapshot at an index has stored, from an entry on. */
+  synchronized void load(long index, EffectsRecord stored, long fromIndex) {
     startAfter(Positions.of(index));
     // An earlier release has stored nothing. After a restore or a force, it is another cluster's.
     if (stored.getIndex() != index) {
@@ -141,6 +141,7 @@ final class Effects {
       anchors.put(
           each.getIndex(), new Anchor(lastAnchorCount, each.getMillis(), each.getLastEffect()));
     }
+    forgetBefore(fromIndex);
   }
 
   /** Forgets everything up to a position. A store may have only a part of an entry. */

@@ -4,6 +4,7 @@ package io.raftwire.raft.node.internal.apply;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.group.FeedEvent;
+import io.raftwire.internal.SerialTasks;
 import io.raftwire.internal.Wakeups;
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.LogStorage;
@@ -58,6 +59,8 @@ public final class FeedPages {
   private final NodeContext node;
   private final Effects effects;
   private final Consumer<Throwable> onFailure;
+  // Other work on the IO thread, such as a snapshot's transfer, then waits for one read at a time.
+  private final SerialTasks reads;
   private volatile @Nullable Opened opened;
 
   // Guarded by this, like the recent events. The order is fixed, so that a simulation can be
@@ -76,6 +79,7 @@ public final class FeedPages {
     this.node = node;
     this.effects = effects;
     this.onFailure = onFailure;
+    this.reads = new SerialTasks(node.scheduler(Environment.Pool.IO), this::failReplica);
   }
 
   /** Starts to serve a recovered log, given the memory for the recent events. */
@@ -158,6 +162,16 @@ public final class FeedPages {
     all.forEach(cursor -> cursor.sink.error(cause));
   }
 
+  // The log of a replica that has stopped may be closed or removed.
+  private void failReplica(Throwable cause) {
+    synchronized (this) {
+      if (closed != null) {
+        return;
+      }
+    }
+    onFailure.accept(cause);
+  }
+
   /** Returns the failure of a feed that cannot continue at a position. */
   public static CompactedException gone(long position, String cause) {
     String remedy = "get the state from readWithPosition, and continue after its position";
@@ -238,7 +252,7 @@ public final class FeedPages {
         }
       }
       if (inLog) {
-        node.scheduler(Environment.Pool.IO).schedule(() -> read(lastIndex));
+        reads.add(() -> read(lastIndex));
       } else {
         emit(join(chunks));
       }
@@ -272,9 +286,6 @@ public final class FeedPages {
       } catch (CompactedException e) {
         // A compaction since the last check may have taken only entries without effect.
         events = own.next(position) > first ? own.read(List.of(), position) : null;
-      } catch (RuntimeException e) {
-        failReplica(e);
-        return;
       }
       if (events == null) {
         failAsGone();
@@ -296,16 +307,6 @@ public final class FeedPages {
 
     private void failAsGone() {
       sink.error(gone(position, "it was compacted, or is from before a restore or a force"));
-    }
-
-    // The log of a replica that has stopped may be closed or removed.
-    private void failReplica(RuntimeException cause) {
-      synchronized (FeedPages.this) {
-        if (closed != null) {
-          return;
-        }
-      }
-      onFailure.accept(cause);
     }
   }
 }

@@ -186,6 +186,7 @@ public abstract class AbstractReplica<C, R extends @Nullable Object, S extends S
 
   @Override
   public <T> Mono<T> readStale(Duration maxAge, Function<? super S, ? extends @Nullable T> query) {
+    Objects.requireNonNull(maxAge, "maxAge");
     Arguments.check(!maxAge.isNegative(), "maxAge", maxAge, ">= 0");
     Objects.requireNonNull(query, "query");
     return freshness.read(

@@ -81,6 +81,11 @@ public final class GroupAccess {
       return List.of();
     }
 
+    /** Returns whether a group has a replica on a silent host, or one here that is not running. */
+    default boolean hasDownReplica(long group) {
+      return false;
+    }
+
     default Flux<GroupResponse> forward(PeerUrl url, GroupRequest request) {
       return Flux.empty();
     }
@@ -325,11 +330,12 @@ public final class GroupAccess {
 
   private boolean isServedLocally(GroupRequest request) {
     DefaultRaftNode<?, ?, ?> replica = directory.replica(request.group());
-    NodeStatus status = replica == null ? null : replica.status();
+    if (replica == null) {
+      return false;
+    }
+    NodeStatus status = replica.status();
     // Another replica may have the disk space or the speed that this one lacks.
-    return replica != null
-        && status != null
-        && status.condition() != NodeStatus.Condition.NO_DISK_SPACE
+    return status.condition() != NodeStatus.Condition.NO_DISK_SPACE
         && (status.isLeader() || !isSlowHost())
         && ReplicaService.accepts(status, replica.freshness, request);
   }
@@ -361,6 +367,17 @@ public final class GroupAccess {
       return url.equals(own)
           ? serveLocally(request)
           : directory.forward(url, request.asAttempt(directory.cluster()));
+    }
+
+    @Override
+    public boolean omitsReplica(long group) {
+      return directory.hasDownReplica(group);
+    }
+
+    // The other host may be in a far region.
+    @Override
+    public boolean moves(GroupRequest stream, PeerUrl from) {
+      return !from.equals(own) && isServedLocally(stream);
     }
 
     @Override

@@ -151,7 +151,7 @@ class EffectsTest {
           apply("-");
         }
         effects = new Effects();
-        effects.load(log.size(), stored);
+        effects.load(log.size(), stored, 1);
       } else if (word.startsWith("/")) {
         effects.forgetBefore(Long.parseLong(word.substring(1)));
       } else {
