@@ -4,6 +4,7 @@ package io.raftwire.integration.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.integration.testkit.Sum;
 import io.raftwire.raft.admin.RaftFiles;
@@ -25,20 +26,31 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import reactor.core.publisher.Mono;
 
-/** Crashes a restore at each system call, on a simulated disk. */
+/** Crashes a restore or a force at each system call, on a simulated disk. */
 class RestoreCrashTest {
   @ParameterizedTest
   @EnumSource(Sum.Kind.class)
   @Tag("long")
   void startingAgainCompletesTheRestore(Sum.Kind kind) throws IOException {
-    int call = 1;
-    while (crashesAt(call, kind)) {
-      call++;
-    }
-    assertThat(call).isGreaterThan(20);
+    assertThat(crashPoints(kind, false)).isGreaterThan(20);
   }
 
-  private static boolean crashesAt(int call, Sum.Kind kind) throws IOException {
+  @ParameterizedTest
+  @EnumSource(Sum.Kind.class)
+  @Tag("long")
+  void startingAgainCompletesTheForce(Sum.Kind kind) throws IOException {
+    assertThat(crashPoints(kind, true)).isGreaterThan(10);
+  }
+
+  private static int crashPoints(Sum.Kind kind, boolean forces) throws IOException {
+    int call = 1;
+    while (crashesAt(call, kind, forces)) {
+      call++;
+    }
+    return call;
+  }
+
+  private static boolean crashesAt(int call, Sum.Kind kind, boolean forces) throws IOException {
     SimulationLoop loop = new SimulationLoop(call, null);
     Disk disk = new Disk(loop);
     Life source = new Life(loop, disk, kind, false);
@@ -52,9 +64,13 @@ class RestoreCrashTest {
             .thenReturn(0L));
     RaftFiles.restore(source.backup, source.files.getPath("/", "restored"));
     source.end();
-    disk.losePower();
+    if (forces) {
+      force(loop, disk);
+    } else {
+      disk.losePower();
+    }
 
-    Life crashing = new Life(loop, disk, kind, true);
+    Life crashing = new Life(loop, disk, kind, !forces);
     crashing.files.crashAt(call, crashing.process::kill);
     crashing.await(crashing.node.start().thenReturn(0L));
     boolean crashed = !crashing.process.alive();
@@ -64,13 +80,21 @@ class RestoreCrashTest {
       disk.losePower();
     }
 
-    Life last = new Life(loop, disk, kind, true);
+    Life last = new Life(loop, disk, kind, !forces);
     String where = "after a crash at call " + call;
     assertThat(last.await(last.node.start().then(last.node.propose(1L)))).as(where).isEqualTo(6L);
     assertThat(last.await(last.node.propose("first", 5L))).as(where).isEqualTo(5L);
+    assertThat(last.await(last.node.readIndex())).as(where).isGreaterThan(1L << 32);
     last.end();
     assertThat(loop.failed()).as(where).isFalse();
     return crashed;
+  }
+
+  private static void force(SimulationLoop loop, Disk disk) throws IOException {
+    SimulatedProcess tool = new SimulatedProcess(loop, "tool", new RunSettings(loop, true));
+    Path directory = new SimulatedFileSystem(disk, tool).getPath("/", "source");
+    ClusterId ended = RaftFiles.inspect(directory).membership().orElseThrow().cluster();
+    RaftFiles.forceNewCluster(directory, ended, loop.random);
   }
 
   /** One process with a sole member. */

@@ -250,11 +250,16 @@ public abstract class ClusterFixture {
 
   /** Copies a stopped member's directory, and gives the copy a cluster id of its own. */
   public static void forceCopy(Path directory, Path copy) throws IOException {
+    copyDirectory(directory, copy);
+    RaftFiles.forceCopy(copy, RaftFiles.inspect(copy).membership().orElseThrow().cluster());
+  }
+
+  /** Copies a stopped member's directory. */
+  public static void copyDirectory(Path directory, Path copy) throws IOException {
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.toList()) {
         Files.copy(file, copy.resolve(directory.relativize(file)));
       }
     }
-    RaftFiles.forceCopy(copy, RaftFiles.inspect(copy).membership().orElseThrow().cluster());
   }
 }

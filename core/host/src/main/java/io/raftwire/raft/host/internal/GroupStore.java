@@ -229,7 +229,8 @@ public final class GroupStore {
     MemberId removed = logOf(group).tombstone();
     MemberId member =
         removed == null ? config.id() : MemberId.of(removed.value() + RaftHost.MAX_ID + 1);
-    return Blocking.call(applyPool, () -> Restore.describe(backup, group))
+    long cluster = newId();
+    return Blocking.call(applyPool, () -> Restore.describe(backup, group, ClusterId.of(cluster)))
         .flatMap(
             stored -> {
               stored
@@ -238,7 +239,7 @@ public final class GroupStore {
                   .setRevision(revision);
               stored.addFounders(
                   NativeMemberFormat.toRecord(Member.of(member, config.urls(), true)));
-              return writer.writeAndSync(() -> write(group, member, newId(), stored));
+              return writer.writeAndSync(() -> write(group, member, cluster, stored));
             });
   }
 

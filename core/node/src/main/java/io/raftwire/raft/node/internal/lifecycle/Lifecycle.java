@@ -35,6 +35,7 @@ import io.raftwire.raft.node.internal.runtime.RaftWorker;
 import io.raftwire.raft.node.internal.runtime.RunningGroups;
 import io.raftwire.raft.node.internal.session.SessionBudget;
 import io.raftwire.raft.node.internal.startup.Bootstrap;
+import io.raftwire.raft.node.internal.startup.IndexJump;
 import io.raftwire.raft.node.internal.startup.LocalIdentity;
 import io.raftwire.raft.node.internal.startup.Recovery;
 import io.raftwire.raft.node.internal.startup.Restore;
@@ -276,8 +277,8 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
           : own.admit(own.cluster(), own.stored().toBuilder());
     }
 
-    // Only steps that wait for peers are cancelled. The others have opened what the shutdown
-    // closes.
+    // Only steps that wait for peers or for the applier are cancelled. The others have opened what
+    // the shutdown closes.
     private <T> Mono<T> untilTerminating(Mono<T> step) {
       return step.takeUntilOther(
           terminating.mono().publishOn(node.scheduler(Environment.Pool.RAFT)));
@@ -305,8 +306,9 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
           .doOnNext(this::onRecovered)
           .delayUntil(recovered -> Recovery.commitStored(writer, recovered))
           .delayUntil(recovered -> storePromise())
-          .delayUntil(
-              recovered -> own.stored().getForcing() ? forceNewCluster(recovered) : Mono.empty());
+          .flatMap(
+              recovered ->
+                  own.stored().getForcing() ? forceNewCluster(recovered) : Mono.just(recovered));
     }
 
     // A member that restarts with a shorter election timeout must still keep its last promise to
@@ -332,10 +334,14 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
               Math.max(recovered.log().hardState().getCommit(), recovered.storedIndex()));
     }
 
-    private Mono<Void> forceNewCluster(Recovery.Recovered recovered) {
+    private Mono<Recovery.Recovered> forceNewCluster(Recovery.Recovered recovered) {
+      // Another implementation has its own rules, and the catalog's survivors keep their logs.
+      boolean jumps = spec.clusterMode().isNative() && node.group() >= 0;
       return recovery
-          .forceNewCluster(writer, recovered)
-          .doOnSuccess(
+          .removeOthers(writer, recovered.log())
+          .then(jumps ? jump(recovered) : Mono.just(recovered))
+          .delayUntil(forced -> recovery.completeForce())
+          .doOnNext(
               done ->
                   log.atLevel(node.notable())
                       .log(
@@ -343,6 +349,15 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
                               + " directories to join it",
                           node,
                           own.cluster()));
+    }
+
+    private Mono<Recovery.Recovered> jump(Recovery.Recovered recovered) {
+      IndexJump jump = new IndexJump(applier, writer, recovered);
+      return untilTerminating(jump.saveSnapshot(own.cluster()))
+          .delayUntil(jump::install)
+          .flatMap(
+              index ->
+                  Blocking.call(applyPool, () -> recovery.resumeAfterJump(recovered, applier)));
     }
 
     private ReplicaEndpoint endpoint(SnapshotStore store, TransportRecorder recorder) {

@@ -2,19 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.loop;
 
-import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.internal.apply.Applier;
+import io.raftwire.raft.node.internal.apply.Items;
 import io.raftwire.raft.node.internal.concurrent.MemoryBudget;
 import io.raftwire.raft.node.internal.foreign.ClusterMode;
 import io.raftwire.raft.node.internal.peers.Peers;
 import io.raftwire.raft.node.internal.peers.RaftState;
-import io.raftwire.raft.node.internal.proposal.Proposal;
 import io.raftwire.raft.node.internal.proposal.Proposals;
 import io.raftwire.raft.node.internal.read.Reads;
 import io.raftwire.raft.node.internal.runtime.HostMemory;
-import io.raftwire.raft.node.internal.session.SessionCommand;
 import io.raftwire.raft.node.internal.snapshot.SnapshotManager;
-import io.raftwire.raft.node.internal.time.Timestamps;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.EntryType;
 import io.raftwire.raftpb.Snapshot;
@@ -41,6 +38,7 @@ final class Commits {
   private final MemberUpdates members;
   private final ClusterMode clusterMode;
   private final Applier<?, ?> applier;
+  private final Items converter;
   private final HostMemory memory;
   private final MemoryBudget.Share applying;
   private boolean dispatching = true;
@@ -65,6 +63,7 @@ final class Commits {
     this.members = members;
     this.clusterMode = parts.clusterMode();
     this.applier = parts.applier();
+    this.converter = new Items(clusterMode.hasTime(), clusterMode::commands, proposals::committed);
     this.memory = parts.shared().memory();
     this.applying = memory.applying().share();
   }
@@ -89,12 +88,8 @@ final class Commits {
       if (entry.getType() != EntryType.EntryNormal) {
         items.add(members.change(entry));
         changes++;
-      } else if (entry.getData().isEmpty()) {
-        items.add(new Applier.RaftEntry(entry, peers.members(), () -> {}));
-      } else if (clusterMode.hasTime() && Timestamps.isAlone(entry.getData())) {
-        items.add(new Applier.Deadline(entry));
       } else {
-        addCommands(entry, items);
+        addItems(entry, items);
       }
     }
     boolean hasChange = changes > 0;
@@ -109,16 +104,11 @@ final class Commits {
     snapshots.dispatched(items.size(), bytes);
   }
 
-  private void addCommands(Entry entry, List<Applier.Item> items) {
-    List<SessionCommand> commands = clusterMode.commands(entry);
-    long timestamp = clusterMode.hasTime() ? Timestamps.read(entry.getData()) : 0;
-    long position = Positions.of(entry.getIndex()) - commands.size();
-    int bytes = entry.getData().size() / commands.size();
-    for (SessionCommand command : commands) {
-      Proposal local = proposals.committed(command, bytes);
-      items.add(new Applier.Command(entry, ++position, timestamp, command, local));
+  private void addItems(Entry entry, List<Applier.Item> items) {
+    int commands = converter.add(entry, peers.members(), items);
+    if (commands > 0) {
+      state.dispatchedCommands(commands);
     }
-    state.dispatchedCommands(commands.size());
   }
 
   private void applied(List<Entry> entries, long heapBytes, boolean hasChange) {

@@ -324,7 +324,7 @@ public final class Bootstrap {
     // A copy has its new cluster id already.
     return identity.isAdmitted()
         ? Mono.just(origin.known())
-        : admit(clusterId(self), self, restore.describe());
+        : admit(clusterId(self), self, restore.describe(clusterId(self)));
   }
 
   private Mono<KnownUrls> restoreOrWait(

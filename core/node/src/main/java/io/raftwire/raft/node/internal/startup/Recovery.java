@@ -170,16 +170,31 @@ public final class Recovery {
    * Removes all other members, as the identity asks. It has the new cluster id already, so the
    * former peers never receive these entries. From any thread.
    */
-  public Mono<Void> forceNewCluster(LogWriter writer, Recovered recovered) {
+  public Mono<Void> removeOthers(LogWriter writer, GroupLog log) {
+    return writer
+        .call(() -> membersToForce(log, clusterMode.memberFormat(), node.id()))
+        .flatMap(members -> writer.writeAndSync(() -> removeOthers(log, members)));
+  }
+
+  /** Continues after the snapshot with which an {@link IndexJump} has replaced the log. */
+  public Recovered resumeAfterJump(Recovered before, Applier<?, ?> applier) throws IOException {
+    Snapshot snapshot = before.log().snapshot().orElseThrow();
+    long index = snapshot.getMetadata().getIndex();
+    SnapshotDirectory snapshots = before.snapshots();
+    applier.loadHeader(snapshots, index);
+    deleteAllBut(snapshots, index);
+    applier.resumeAfter(index, 0, new Skips(snapshots));
+    return new Recovered(before.log(), snapshots, clusterMode.memberFormat().read(snapshot), 0, 0);
+  }
+
+  /** Clears the mark of a force. Until then, each start repeats all steps. From any thread. */
+  public Mono<Void> completeForce() {
     // A copy may be a rehearsal, which must not lead the live members to itself.
     StoredGroup.Builder forced =
         StoredGroup.newBuilder()
             .setForced(!identity.stored().getCopy())
             .setEnded(identity.stored().getEnded());
-    return writer
-        .call(() -> membersToForce(recovered.log(), clusterMode.memberFormat(), node.id()))
-        .flatMap(members -> writer.writeAndSync(() -> removeOthers(recovered.log(), members)))
-        .then(Mono.defer(() -> identity.admit(identity.cluster(), forced)));
+    return identity.admit(identity.cluster(), forced);
   }
 
   /** Returns the last members of a log, or throws unless the one to force is among them. */
@@ -250,7 +265,7 @@ public final class Recovery {
   }
 
   // The log keeps the changes that all members have refused.
-  private static Members after(MemberFormat format, Entry entry, Members before) {
+  static Members after(MemberFormat format, Entry entry, Members before) {
     try {
       return MemberChanges.apply(format, entry, before);
     } catch (RuntimeException refused) {

@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.startup;
 
+import io.raftwire.ClusterId;
 import io.raftwire.RaftwireException;
 import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.internal.concurrent.Blocking;
-import io.raftwire.raft.node.internal.membership.NativeMemberFormat;
 import io.raftwire.raft.node.internal.membership.Origin;
 import io.raftwire.raft.node.internal.proto.StoredGroup;
 import io.raftwire.raft.node.internal.runtime.LogWriter;
@@ -17,9 +17,6 @@ import io.raftwire.raft.storage.internal.identity.Identity;
 import io.raftwire.raft.storage.internal.snapshot.BackupFile;
 import io.raftwire.raft.storage.internal.snapshot.SnapshotDirectory;
 import io.raftwire.raft.storage.internal.wal.GroupLog;
-import io.raftwire.raftpb.HardState;
-import io.raftwire.raftpb.Snapshot;
-import io.raftwire.raftpb.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -35,9 +32,10 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 
 /**
- * Gives a founder the state of a backup, as a snapshot whose members are the founders. The backup
- * is verified before the cluster is founded, and installed afterwards. Until that is complete the
- * log is empty, so a start after a crash repeats it. The blocking methods run on an apply thread.
+ * Gives a founder the state of a backup, as a snapshot whose members are the founders, and whose
+ * index is after an {@link IndexJump}. The backup is verified before the cluster is founded, and
+ * installed afterwards. Until that is complete the log is empty, so a start after a crash repeats
+ * it. The blocking methods run on an apply thread.
  */
 public final class Restore {
 
@@ -46,10 +44,10 @@ public final class Restore {
   /** A verified backup. The hosts' catalog is founded with a backup, but has no section in it. */
   private record Source(BackupFile file, BackupFile.@Nullable Section section) {
 
-    StoredGroup.Builder describe() {
+    StoredGroup.Builder describe(ClusterId cluster) {
       return StoredGroup.newBuilder()
           .setBackupId(file.id())
-          .setBackupIndex(section == null ? 0 : section.index())
+          .setBackupIndex(section == null ? 0 : IndexJump.after(section.index(), cluster))
           .setBackupReplicas(section == null ? 0 : section.replicas());
     }
   }
@@ -68,8 +66,8 @@ public final class Restore {
   }
 
   /** Verifies a group's part of a backup, and returns what its founder stores about it; blocks. */
-  public static StoredGroup.Builder describe(Path backup, long group) {
-    return read(backup, group).describe();
+  public static StoredGroup.Builder describe(Path backup, long group, ClusterId cluster) {
+    return read(backup, group).describe(cluster);
   }
 
   /** Verifies a group's part of a backup; without a group, the backup must have exactly one. */
@@ -160,10 +158,10 @@ public final class Restore {
   }
 
   /** Returns what the founder stores about its backup. */
-  public StoredGroup.Builder describe() {
+  public StoredGroup.Builder describe(ClusterId cluster) {
     Source from = Objects.requireNonNull(source);
     logger.info("{}: founding a new cluster from {}", node.settings(), from.file().path());
-    return from.describe();
+    return from.describe(cluster);
   }
 
   /** Notes that another member has founded the cluster from the same backup. */
@@ -178,11 +176,13 @@ public final class Restore {
   public Mono<Void> install(LocalIdentity identity) {
     Source from = source;
     BackupFile.Section section = from == null ? null : from.section();
+    long index = identity.stored().getBackupIndex();
     Mono<Void> install =
         from == null || section == null || !isPending(identity.stored().getBackupId())
             ? Mono.empty()
-            : Blocking.call(applyPool, () -> extract(from.file(), section))
-                .then(writer.writeAndSync(() -> install(section, identity.founders())));
+            : Blocking.call(applyPool, () -> extract(from.file(), section, index))
+                .then(
+                    writer.writeAndSync(() -> install(index, section.term(), identity.founders())));
     Origin.Backup backup = origin.backup();
     // A host deletes the file itself, after its groups.
     boolean spent = backup != null && backup.placed() && backup.group() == null;
@@ -213,30 +213,21 @@ public final class Restore {
     return true;
   }
 
-  private boolean extract(BackupFile file, BackupFile.Section section) throws IOException {
+  private boolean extract(BackupFile file, BackupFile.Section section, long index)
+      throws IOException {
     SnapshotDirectory snapshots = writer.directory().snapshots(node.group());
     snapshots.deleteBefore(Long.MAX_VALUE);
     try {
-      file.extract(section, snapshots);
+      file.extract(section, snapshots, index);
     } catch (IOException e) {
       throw refusal(file.path(), e);
     }
     return true;
   }
 
-  private void install(BackupFile.Section section, List<Member> founders) throws IOException {
+  private void install(long index, long term, List<Member> founders) throws IOException {
     Members members =
         new Members(founders.stream().collect(Collectors.toMap(Member::id, one -> one)), Set.of());
-    log()
-        .install(
-            Snapshot.newBuilder()
-                .setData(NativeMemberFormat.INSTANCE.write(members))
-                .setMetadata(
-                    SnapshotMetadata.newBuilder()
-                        .setIndex(section.index())
-                        .setTerm(section.term())
-                        .setConfState(members.toConfState()))
-                .build(),
-            HardState.newBuilder().setTerm(section.term()).setCommit(section.index()).build());
+    IndexJump.install(log(), index, term, members);
   }
 }

@@ -14,7 +14,6 @@ import io.raftwire.raft.node.internal.lifecycle.ScriptedReplica;
 import io.raftwire.raft.node.internal.proto.StoredGroup;
 import io.raftwire.raft.storage.internal.identity.Identity;
 import io.raftwire.raft.storage.internal.snapshot.SnapshotDirectory;
-import io.raftwire.raftpb.Entry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,9 +104,7 @@ class RecoveryTest {
 
     assertThat(replica.status().members().voters())
         .containsExactlyInAnyOrder(MemberId.of(1), MemberId.of(3));
-    assertThat(replica.log().entries(11, replica.log().lastIndex() + 1, Long.MAX_VALUE))
-        .extracting(Entry::getTerm)
-        .containsExactly(term + 1);
+    assertThat(replica.log().term(replica.log().lastIndex())).isEqualTo(term + 1);
     StoredGroup stored = LocalIdentity.stored(requireNonNull(replica.log().identity()));
     assertThat(stored.getForcing()).isFalse();
     assertThat(stored.getForced()).isEqualTo(!copy);

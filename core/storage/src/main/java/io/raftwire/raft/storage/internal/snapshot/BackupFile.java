@@ -134,15 +134,19 @@ public record BackupFile(
     return new ManifestReader(path, path, section.offset(), section.index());
   }
 
-  /** Saves a group's snapshot atomically and durably; after a failure nothing of it remains. */
-  public void extract(Section section, SnapshotDirectory snapshots) throws IOException {
+  /**
+   * Saves a group's snapshot under a new index, atomically and durably; after a failure nothing of
+   * it remains.
+   */
+  public void extract(Section section, SnapshotDirectory snapshots, long index) throws IOException {
     Path temporary = snapshots.createTemporary();
     try (SnapshotExtractor extractor =
         new SnapshotExtractor(
             temporary, section.index(), SnapshotDirectory.Encoding.ARCHIVE, snapshots::isClosed)) {
       read(section, extractor::write);
       extractor.finish();
-      snapshots.publish(temporary, section.index());
+      snapshots.change(() -> Manifest.replaceIndex(temporary, index));
+      snapshots.publish(temporary, index);
     } catch (Throwable e) {
       DurableFiles.closeAfter(e, () -> snapshots.discard(temporary));
       throw e;

@@ -151,6 +151,18 @@ public record Manifest(long index, List<Manifest.Item> items) {
     DurableFiles.writeNew(root.resolve(FILE), encode());
   }
 
+  /** Durably changes the index in the verified manifest of a snapshot that is not published. */
+  static void replaceIndex(Path root, long index) throws IOException {
+    try (FileChannel file = FileChannel.open(root.resolve(FILE), READ, WRITE)) {
+      DurableFiles.write(
+          file, ByteBuffer.allocate(Long.BYTES).putLong(0, index), Envelope.PREFIX_BYTES);
+      long end = file.size() - Integer.BYTES;
+      int checksum = (int) checksum(file, 0, end).getValue();
+      DurableFiles.write(file, ByteBuffer.allocate(Integer.BYTES).putInt(0, checksum), end);
+      file.force(true);
+    }
+  }
+
   static void checkIndex(Path file, long found, long expected) throws CorruptedDataException {
     if (found != expected) {
       throw new CorruptedDataException(
