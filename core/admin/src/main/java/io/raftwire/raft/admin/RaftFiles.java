@@ -206,7 +206,8 @@ public final class RaftFiles {
   /**
    * Verifies a backup and places it durably in a directory, which is created if necessary. At its
    * next start, the node or host founds a new cluster from it. Do this for one member; the others
-   * join with empty directories.
+   * join with empty directories. The positions of its commands are beyond those of the backup's
+   * cluster.
    *
    * <p>The backup waits in the file {@code raft.backup} until then. <b>If the backup is larger than
    * a quarter of the free space, that file is a symbolic link to it,</b> and the backup must stay
@@ -283,7 +284,8 @@ public final class RaftFiles {
   /**
    * Gives a stopped member's directory a new cluster id. At its next start, the node or host
    * becomes the only member of that cluster. Writes that only the other members have stored are
-   * lost. The call cannot be undone.
+   * lost. The call cannot be undone. Before the member serves, it applies its whole log and takes a
+   * snapshot, after which the positions continue beyond those of the former cluster.
    *
    * <p>That start first asks the former members. If it finds a leader or a running majority, it
    * fails, and leaves them as they are. <b>Members that it cannot reach count as lost.</b> So to

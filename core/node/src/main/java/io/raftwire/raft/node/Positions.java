@@ -9,6 +9,9 @@ package io.raftwire.raft.node;
  * the entry at index 7 has three commands, their positions are 6,998, 6,999 and 7,000. The last or
  * only command of an entry, and a deadline, always have the position {@link #of of(index)}.
  *
+ * <p>A restored or forced cluster skips billions of indexes, so that it uses no position of the
+ * former cluster.
+ *
  * <p>A state machine only needs {@link StateMachine.Context#position}. This class is for code that
  * also uses an index, as in {@code node.awaitApplied(Positions.entryIndex(position))}.
  */

@@ -44,6 +44,9 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
 
   private static final long[] NO_LAGS = {};
 
+  // A restored or forced group skips at least this many indexes, which a joining replica passes.
+  private static final long MIN_INDEX_JUMP = 1L << 32;
+
   final long id;
   final Bytes sent = new Bytes();
   final Bytes received = new Bytes();
@@ -188,7 +191,7 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
   }
 
   private static void addProgress(LongAdder total, long entries) {
-    if (entries > 0) {
+    if (entries > 0 && entries < MIN_INDEX_JUMP) {
       total.add(entries);
     }
   }

@@ -162,6 +162,19 @@ class RaftHostMetricsTest {
   }
 
   @Test
+  void theIndexesThatARestoredGroupHasSkippedAreNoThroughput() {
+    long restored = 5L << 32;
+    NodeRecorder joiner = host.group(1);
+    joiner.status(leader(0, 0));
+    joiner.status(leader(restored, restored));
+    joiner.status(leader(restored + 3, restored + 2));
+
+    assertThat(registry.scrape())
+        .contains(
+            "etcd_server_proposals_committed_total 3.0", "etcd_server_proposals_applied_total 2.0");
+  }
+
+  @Test
   void leaderlessTimeIsThatOfOneGroupNotOfOverlappingElections() {
     NodeRecorder one = host.group(1);
     NodeRecorder two = host.group(2);

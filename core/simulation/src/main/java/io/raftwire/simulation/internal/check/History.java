@@ -104,6 +104,8 @@ public final class History {
   private @Nullable History origin;
   // The origin may go on, but its later commands are not in the copy.
   private int inheritedOperations;
+  // The steps of the origin, whose positions no later command of this cluster may use.
+  private NavigableMap<Long, Step> formerSteps = new TreeMap<>();
 
   public History(SimulationLoop loop, int retainedRequestIds) {
     this.loop = loop;
@@ -116,6 +118,7 @@ public final class History {
    */
   public void inherit(History source, long position) {
     origin = source;
+    formerSteps = source.steps;
     inherited = true;
     inheritedOperations = source.operations.size();
     horizon = position;
@@ -272,6 +275,14 @@ public final class History {
       return;
     }
     Operation operation = operations.get((int) number);
+    if (number >= inheritedOperations && formerSteps.ceilingKey(at) != null) {
+      loop.violation(
+          "command "
+              + number
+              + " has the position "
+              + at
+              + ", which the former cluster has reached");
+    }
     Operation previous = operation.previous;
     if (previous != null && previous.steps.isEmpty()) {
       loop.violation(

@@ -93,7 +93,10 @@ final class Queries {
 
   /** Reads committed entries, mostly from the disk. The call has no timeout of its own. */
   private void readLog(NodeInstance target) {
-    long from = loop.between(1, 1 + target.raft().status().commitIndex());
+    long commit = target.raft().status().commitIndex();
+    // Nearly all indexes of a restored or forced cluster have never had an entry.
+    long first = group.history.isInherited() ? Math.max(1, commit - 100) : 1;
+    long from = loop.between(first, 1 + commit);
     loop.note(target + " reads its log from " + from);
     Disposable read =
         target

@@ -53,6 +53,19 @@ class HistoryTest {
   }
 
   @Test
+  void findsAPositionOfTheFormerCluster() {
+    History former = new History(loop, 2);
+    History.Operation lost = former.newOperation(false);
+    former.proposed(lost);
+    former.applying("former", 0, 5, 1, lost.number);
+    history.inherit(former, 0);
+
+    apply("a", 0, 3, propose(false));
+
+    assertViolation("which the former cluster has reached");
+  }
+
+  @Test
   void findsDifferentResults() {
     apply("a", 0, 3, propose(false));
     history.applied("b", 3, result(4));
