@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.integration.host;
 
+import static io.raftwire.integration.testkit.ClusterFixture.WAIT;
 import static io.raftwire.integration.testkit.ClusterFixture.assertFails;
 import static io.raftwire.integration.testkit.ClusterFixture.await;
 import static io.raftwire.integration.testkit.ClusterFixture.get;
@@ -10,10 +11,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftwire.ClusterId;
 import io.raftwire.integration.testkit.HostFixture;
 import io.raftwire.integration.testkit.Sum;
+import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.admin.RaftFiles;
 import io.raftwire.raft.node.Positions;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +56,13 @@ class RaftHostJumpTest extends HostFixture {
     assertThat(get(node(host, 0).propose("first", 5L))).isEqualTo(5);
     assertThat(add(host, 0, 2)).isEqualTo(7);
     assertThat(position(host)).isGreaterThan(lost + Positions.of(1L << 31));
+    for (int i = 0; i < 2 * LOST_COMMANDS; i++) {
+      add(host, 0, 1);
+    }
+    for (long former : new long[] {kept, lost}) {
+      assertFails(host(host).group(0).applied(former + 1).next())
+          .isInstanceOf(CompactedException.class);
+    }
   }
 
   private void forceDirectory() throws IOException {
@@ -67,12 +77,17 @@ class RaftHostJumpTest extends HostFixture {
     startAtFive(kind, 1, 2, 3);
     get(host(1).stopGroup(0));
     addCommandsToLose(2);
+    CompletableFuture<?> next = host(2).group(0).applied(lost + 1).next().toFuture();
     get(host(2).stopGroup(0).then(host(3).stopGroup(0)));
 
     get(host(1).admin().forceGroup(0, host(1).catalog().placements().get(0L).cluster()));
 
     awaitPlaced(0, 1, 2, 3);
     assertJumped(2);
+    assertThat(next)
+        .failsWithin(WAIT)
+        .withThrowableThat()
+        .withCauseInstanceOf(CompactedException.class);
   }
 
   @ParameterizedTest

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.integration.testkit.ClusterFixture;
 import io.raftwire.integration.testkit.Sum;
+import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.admin.Inspection;
 import io.raftwire.raft.admin.RaftFiles;
 import io.raftwire.raft.client.CommandRejectedException;
@@ -79,11 +80,14 @@ class IndexJumpTest extends ClusterFixture {
     startOn(next);
 
     assertThat(position(1)).isEqualTo(kept);
+    long start = get(node(1).readWithPosition(Sum::value)).position();
     assertThat(add(1, 2)).isEqualTo(7);
     assertThat(position(1)).isGreaterThan(lost + Positions.of(1L << 31)).isLessThan(1L << 53);
     addOneByOne(1, 2 * LOST_COMMANDS);
     long last = position(1);
+    assertGone(1, kept, lost);
     int joined = cluster.join();
+    assertGone(joined, kept, lost);
     assertThat(get(node(joined).propose("first", 5L))).isEqualTo(5);
     cluster.kill(1);
     assertThat(stored(next).firstIndex()).isGreaterThan(Positions.entryIndex(lost));
@@ -91,6 +95,20 @@ class IndexJumpTest extends ClusterFixture {
     for (int id : new int[] {1, joined}) {
       assertThat(read(id)).isEqualTo(7 + 2 * LOST_COMMANDS);
       assertThat(position(id)).isEqualTo(last);
+    }
+    cluster.stop(joined);
+    cluster.restart(joined);
+    assertGone(1, kept, lost);
+    assertGone(joined, kept, lost);
+    assertThat(get(node(1).applied(start + 1).next()).command()).contains(2L);
+  }
+
+  private void assertGone(int id, long... positions) {
+    for (long position : positions) {
+      assertFails(node(id).applied(position + 1).next())
+          .isInstanceOfSatisfying(
+              CompactedException.class,
+              gone -> assertThat(gone.position()).isEqualTo(position + 1));
     }
   }
 
@@ -125,6 +143,7 @@ class IndexJumpTest extends ClusterFixture {
 
     // This fails by chance once in a billion runs.
     assertThat(Math.abs(one - other)).isGreaterThan(Positions.of(50));
+    assertGone(1, one);
   }
 
   @Test

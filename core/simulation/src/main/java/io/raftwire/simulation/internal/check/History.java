@@ -34,6 +34,9 @@ public final class History {
   /** Stands for an operation's number in a call of {@code onDeadline}. */
   public static final long DEADLINE = -1;
 
+  // A former cluster may go on for much longer than a run lasts.
+  private static final long FORMER_MARGIN = Positions.of(1L << 31);
+
   /** A state, and its hash code when it was recorded. */
   private record Recorded(Object state, int hash) {}
 
@@ -275,13 +278,9 @@ public final class History {
       return;
     }
     Operation operation = operations.get((int) number);
-    if (number >= inheritedOperations && formerSteps.ceilingKey(at) != null) {
+    if (number >= inheritedOperations && formerSteps.ceilingKey(at - FORMER_MARGIN) != null) {
       loop.violation(
-          "command "
-              + number
-              + " has the position "
-              + at
-              + ", which the former cluster has reached");
+          "command " + number + " has the position " + at + ", which the former cluster may reach");
     }
     Operation previous = operation.previous;
     if (previous != null && previous.steps.isEmpty()) {

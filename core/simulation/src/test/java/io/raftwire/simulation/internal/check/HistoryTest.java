@@ -62,7 +62,7 @@ class HistoryTest {
 
     apply("a", 0, 3, propose(false));
 
-    assertViolation("which the former cluster has reached");
+    assertViolation("which the former cluster may reach");
   }
 
   @Test
