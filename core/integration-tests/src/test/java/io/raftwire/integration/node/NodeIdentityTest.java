@@ -335,20 +335,14 @@ class NodeIdentityTest {
     stop("a");
     // The survivor had received this snapshot, but had yet to install it.
     Path sent = former.path().getParent();
-    copy(sent, root.resolve("x").resolve(root.resolve("a").relativize(sent)));
+    Path received = copy(sent, root.resolve("x").resolve(root.resolve("a").relativize(sent)));
     start("x");
-    // The entry with the new URL would otherwise sometimes follow the last command.
-    await(() -> storedUrls("x").equals(urls("x")));
-    long sum = read("x");
-    while (get(node("x").readIndex()) < former.index()) {
-      sum = get(node("x").propose(1L));
-    }
 
-    assertThat(get(node("x").snapshot()).index()).isEqualTo(former.index());
+    assertThat(received).doesNotExist();
+    assertThat(get(node("x").snapshot()).index()).isGreaterThan(former.index());
     stop("x");
     start("x");
-
-    assertThat(read("x")).isEqualTo(sum);
+    assertThat(read("x")).isEqualTo(100);
   }
 
   @Test
