@@ -4,6 +4,7 @@ package io.raftwire.simulation.internal.check;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBufUtil;
+import io.raftwire.raft.client.Applied;
 import io.raftwire.raft.node.Positions;
 import io.raftwire.simulation.internal.kernel.SimulationLoop;
 import io.raftwire.simulation.internal.kernel.Statistic;
@@ -15,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +80,7 @@ public final class History {
     final long requestIdsBefore;
     @Nullable Outcome outcome;
     @Nullable Instant time;
+    @Nullable ByteString command;
 
     Step(long at, long term, long operation, long requestIdsBefore) {
       this.at = at;
@@ -96,6 +99,9 @@ public final class History {
   private final List<Operation> operations = new ArrayList<>();
   private final NavigableMap<Long, Step> steps = new TreeMap<>();
   private final Map<Long, Recorded> states = new HashMap<>();
+  // The horizon by the time of the loop.
+  private final NavigableMap<Long, Long> horizons = new TreeMap<>();
+  private long savedPosition;
   private long requestIds;
   private long horizon;
   private Instant latestTime = Instant.EPOCH;
@@ -103,6 +109,7 @@ public final class History {
   private boolean resetExpected;
   private boolean inherited;
   private boolean restored;
+  private @Nullable History ancestor;
   // The history of the data with which this cluster was founded, until it applies a command itself.
   private @Nullable History origin;
   // The origin may go on, but its later commands are not in the copy.
@@ -125,6 +132,7 @@ public final class History {
     inherited = true;
     inheritedOperations = source.operations.size();
     horizon = position;
+    ancestor = source;
     source.operations.forEach(each -> newOperation(each.hasRequestId).possible = each.possible);
   }
 
@@ -204,6 +212,11 @@ public final class History {
   /** Returns whether this history has started with another cluster's data. */
   public boolean isInherited() {
     return inherited;
+  }
+
+  /** Returns the history of the cluster with whose data this one has started, if there is one. */
+  public @Nullable History ancestor() {
+    return ancestor;
   }
 
   /** Lets the time go back once, because it is being reset, or else no longer. */
@@ -320,6 +333,7 @@ public final class History {
     if (step.outcome == null) {
       step.outcome = outcome;
       horizon = outcome.rejected ? horizon : Math.max(horizon, at);
+      horizons.put(loop.now(), horizon);
     } else if (!step.outcome.equals(outcome)) {
       diverged(replica, "result", at, outcome, step.outcome);
     }
@@ -434,6 +448,40 @@ public final class History {
               + step.term
               + ")");
     }
+  }
+
+  /** Notes the bytes of the command that a replica is applying. */
+  public void command(long at, ByteString bytes) {
+    Step step = steps.get(at);
+    if (step != null) {
+      step.command = bytes;
+    }
+  }
+
+  /** Returns what a feed from a position must emit first, or null if nothing is applied there. */
+  @SuppressWarnings("NullAway") // It does not read the type argument of a constructor call.
+  public @Nullable Applied<ByteString, @Nullable Void> effectFrom(long position) {
+    Step step = next(position - 1, Long.MAX_VALUE);
+    return step == null || step.outcome == null
+        ? null
+        : new Applied<ByteString, @Nullable Void>(
+            step.at, step.term, step.time, Optional.ofNullable(step.command), null);
+  }
+
+  /** Notes that a snapshot or a store has the state at a position. */
+  public void saved(long position) {
+    savedPosition = Math.max(savedPosition, position);
+  }
+
+  /** Returns the highest position that any snapshot or store has had. */
+  public long savedPosition() {
+    return savedPosition;
+  }
+
+  /** Returns the position that a read of a max age in nanoseconds must reach if it begins now. */
+  public long horizonBefore(long age) {
+    Map.Entry<Long, Long> earlier = horizons.lowerEntry(loop.now() - age);
+    return earlier == null ? 0 : earlier.getValue();
   }
 
   /** Checks an element of a node's feed, after the previous one's position or 0. */

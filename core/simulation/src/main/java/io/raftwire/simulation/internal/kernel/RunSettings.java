@@ -27,6 +27,7 @@ public final class RunSettings {
   public int retainedRequestIds;
   public long snapshotCount;
   public long snapshotCatchUpEntries;
+  public long feedRetention;
   public long maxLogBytes;
   public boolean priorities;
 
@@ -156,6 +157,7 @@ public final class RunSettings {
 
   /** Picks what kind of run this is, if it has a built-in state machine. */
   public RunSettings vary(SimulationLoop loop) {
+    feedRetention = electionTimeout * loop.pick(List.of(0, 0, 0, 2, 10, 100_000));
     if (loop.chance(0.3)) {
       pickLastingFaults(loop);
       return mix(loop);
@@ -258,6 +260,7 @@ public final class RunSettings {
     own.maxCommandBytes = Math.max(own.maxCommandBytes, maxCommandBytes);
     own.memoryBytes = Math.max(own.memoryBytes, memoryBytes);
     own.retainedRequestIds = Math.max(own.retainedRequestIds, retainedRequestIds);
+    own.feedRetention = feedRetention / speedup;
     own.maxLogBytes = maxLogBytes;
     own.threads = threads;
     own.maxConcurrentSnapshots = (int) loop.between(1, 2);
@@ -269,6 +272,11 @@ public final class RunSettings {
   /** Returns for how long a follower promises neither to vote nor to campaign. */
   public long promise() {
     return electionTimeout - heartbeat;
+  }
+
+  /** Returns the time that may pass while the slowest clock advances by a duration. */
+  public long withDrift(long duration) {
+    return (long) Math.ceil(duration / (1 - clockDrift));
   }
 
   /** Returns the maximum time that a pool's task takes without a fault. */
@@ -291,6 +299,7 @@ public final class RunSettings {
         .retainedRequestIds(retainedRequestIds)
         .snapshotCount(snapshotCount)
         .snapshotCatchUpEntries(snapshotCatchUpEntries)
+        .feedRetention(Duration.ofNanos(feedRetention))
         .maxLogBytes(maxLogBytes);
   }
 
@@ -313,7 +322,8 @@ public final class RunSettings {
             + " memoryBytes=%d retainedRequestIds=%d snapshotCount=%d snapshotCatchUpEntries=%d"
             + " maxLogBytes=%d laneCapacity=%d loss=%.2f duplication=%.2f reordering=%.2f"
             + " stragglers=%.2f largeCommands=%b threads=%d quiescence=%b balanceLeaders=%b"
-            + " balanceReplicas=%b deadHostTimeout=%dms mixed=%b compression=%b",
+            + " balanceReplicas=%b deadHostTimeout=%dms mixed=%b compression=%b"
+            + " feedRetention=%dms",
         size,
         heartbeat / 1_000_000,
         electionTimeout / 1_000_000,
@@ -336,6 +346,7 @@ public final class RunSettings {
         balanceReplicas,
         deadHostTimeout / 1_000_000,
         mixed,
-        compression);
+        compression,
+        feedRetention / 1_000_000);
   }
 }

@@ -62,7 +62,7 @@ public final class CheckedDurableStateMachine<
   public void sync() throws Exception {
     enter("sync");
     injectFault(true);
-    observe("sync");
+    node.group.history.saved(observe("sync"));
     store.sync();
     disk.temporaryBytes = 0;
   }

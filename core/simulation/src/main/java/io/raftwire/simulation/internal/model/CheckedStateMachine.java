@@ -139,6 +139,7 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
       injectFault(true);
     }
     group.history.applying(node, position, context.position(), context.term(), number(command));
+    group.history.command(context.position(), command);
     group.history.timed(node, context.position(), context.time(), group::maxQuorumOffset);
     injectFault(true);
     inBatch = true;
@@ -243,6 +244,7 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
 
   final void recovered(long at, boolean fromSnapshot) {
     position = at;
+    group.history.saved(at);
     group.history.recovered(node, at, state(), fromSnapshot);
   }
 
@@ -263,6 +265,7 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
       throw new InjectedFault("the snapshot has failed", false);
     }
     long at = observe("snapshot");
+    group.history.saved(at);
     if (node.equals(group.node(node.host))
         && at > Positions.of(node.raft().status().appliedIndex())) {
       node.violation("a snapshot during the replay contains the later position " + at);

@@ -15,8 +15,10 @@ import java.io.IOException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Subscription;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
+import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
 
@@ -118,28 +120,60 @@ final class Exchange {
   }
 
   private void serve(GroupRequest request, Server server) {
-    serving.update(
-        server
-            .service
-            .exchange(request)
-            .filter(response -> server.running.getAsBoolean())
-            .subscribe(
-                response -> {
-                  if (loop.tracing()) {
-                    String detail = response.isOk() ? "" : response.message();
-                    loop.print("  %s>%s %s %s".formatted(url, sender, response.status(), detail));
-                  }
-                  respond(() -> sink.next(response));
-                  if (request.kind() != GroupRequest.Kind.WATCH || !response.isOk()) {
-                    close(sink::complete);
-                  }
-                },
-                error -> server.process.violation("its service has signalled an error", error),
-                () -> {
-                  if (!closed && server.running.getAsBoolean()) {
-                    server.process.violation("its service has completed without a response");
-                  }
-                }));
+    Responses responses = new Responses(request.kind(), server);
+    serving.update(responses);
+    server
+        .service
+        .exchange(request)
+        .filter(response -> server.running.getAsBoolean())
+        .subscribe(responses);
+  }
+
+  /** The server's end of the connection. */
+  private final class Responses extends BaseSubscriber<GroupResponse> {
+    private final GroupRequest.Kind kind;
+    private final Server server;
+
+    Responses(GroupRequest.Kind kind, Server server) {
+      this.kind = kind;
+      this.server = server;
+    }
+
+    /** Passes a feed's demand on to the server. The connection's buffers take a few more pages. */
+    @Override
+    protected void hookOnSubscribe(Subscription subscription) {
+      if (kind != GroupRequest.Kind.FEED) {
+        requestUnbounded();
+        return;
+      }
+      request(loop.between(1, 3));
+      sink.onRequest(
+          pages -> loop.after(network.delay(out), () -> server.process.run(() -> request(pages))));
+    }
+
+    @Override
+    protected void hookOnNext(GroupResponse response) {
+      if (loop.tracing()) {
+        String detail = response.isOk() ? "" : response.message();
+        loop.print("  %s>%s %s %s".formatted(url, sender, response.status(), detail));
+      }
+      respond(() -> sink.next(response));
+      if (!kind.isStream() || !response.isOk()) {
+        close(sink::complete);
+      }
+    }
+
+    @Override
+    protected void hookOnError(Throwable error) {
+      server.process.violation("its service has signalled an error", error);
+    }
+
+    @Override
+    protected void hookOnComplete() {
+      if (!closed && server.running.getAsBoolean()) {
+        server.process.violation("its service has completed without a response");
+      }
+    }
   }
 
   /** Lets each end notice that the other one is gone. */

@@ -390,21 +390,29 @@ public final class Network {
 
   /** Returns the client port for one process on a machine. */
   public ClientPort clientPort(MemberId address, SimulatedProcess process) {
-    return context ->
-        Mono.fromSupplier(
-            () -> {
-              AtomicBoolean open = new AtomicBoolean(true);
-              if (process.alive()) {
-                clientPorts.put(
-                    address,
-                    new Exchange.Server(
-                        process,
-                        context.services().of("", null),
-                        () -> open.get() && process.alive()));
-              }
-              return new ClientPort.Listener(
-                  clientUrl(address), Mono.fromRunnable(() -> open.set(false)));
-            });
+    return new ClientPort() {
+      @Override
+      public Mono<Listener> bind(ClientPort.Context context) {
+        return Mono.fromSupplier(() -> listen(address, process, context));
+      }
+
+      @Override
+      public boolean allowsFeeds() {
+        return true;
+      }
+    };
+  }
+
+  private ClientPort.Listener listen(
+      MemberId address, SimulatedProcess process, ClientPort.Context context) {
+    AtomicBoolean open = new AtomicBoolean(true);
+    if (process.alive()) {
+      clientPorts.put(
+          address,
+          new Exchange.Server(
+              process, context.services().of("", null), () -> open.get() && process.alive()));
+    }
+    return new ClientPort.Listener(clientUrl(address), Mono.fromRunnable(() -> open.set(false)));
   }
 
   /** Returns the connector for a client's process, which shares the links of a machine. */

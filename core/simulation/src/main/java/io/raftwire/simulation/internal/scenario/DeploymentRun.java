@@ -68,6 +68,11 @@ final class DeploymentRun {
     GROUP_RESTORED
   }
 
+  /** What the report counts besides the steps. */
+  enum State {
+    EARLIER_POSITION_REFUSED
+  }
+
   /** A command of the admin tool on a data directory. */
   private interface Tool {
     void run(Path directory) throws IOException;
@@ -856,6 +861,7 @@ final class DeploymentRun {
           });
       group.cluster.await(
           () -> group + ": a deadline does not fire", () -> group.nextDeadline.isEmpty());
+      new FeedDrills(group).resumeFromAncestor();
     }
     await("settling", settled);
   }

@@ -22,7 +22,10 @@ import io.raftwire.simulation.internal.model.Machine;
 import io.raftwire.simulation.internal.network.Network;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -55,6 +58,8 @@ final class Handles {
   private final double churn;
   private final List<Caller> clients = new ArrayList<>();
   private final List<Watcher> watchers = new ArrayList<>();
+  // The latest position that each process has read, before which its stale reads must not go back.
+  private final Map<SimulatedProcess, Long> seen = new HashMap<>();
   private int started;
   private boolean finished;
 
@@ -74,9 +79,13 @@ final class Handles {
     if (kind < 5) {
       CommandStream stream = new CommandStream(group, workload, caller.process);
       caller.process.run(() -> stream.start(caller.handle::proposeAll));
-    } else if (kind < 65) {
+    } else if (kind < 60) {
       Workload.Command command = workload.newCommand(loop.chance(0.2));
       caller.process.run(() -> new Proposal(caller, command, () -> {}).subscribe());
+    } else if (kind < 66) {
+      caller.process.run(() -> readStale(caller));
+    } else if (kind < 70) {
+      caller.process.run(() -> poll(caller, loop.between(3, 12)));
     } else if (kind < 88) {
       ReadConsistency consistency = loop.pick(List.of(ReadConsistency.values()));
       caller.process.run(() -> read(caller, consistency, () -> {}));
@@ -88,7 +97,17 @@ final class Handles {
     }
   }
 
+  /** Returns a handle for a feed. A new client would close another one, and so end its feeds. */
+  Optional<Feeds.Source> anySource() {
+    Caller caller = anyCaller(0);
+    return Optional.of(Feeds.Source.of(caller.process, caller.handle));
+  }
+
   private Caller anyCaller() {
+    return anyCaller(churn);
+  }
+
+  private Caller anyCaller(double churn) {
     if (loop.chance(0.5)
         && loop.pick(cluster.hosts).current instanceof HostIncarnation host
         && host.running) {
@@ -118,6 +137,7 @@ final class Handles {
                     .collect(Collectors.joining(",")))
             .connector(cluster.network.connector(loop.pick(cluster.hosts).id, process))
             .requestTimeout(Duration.ofNanos(clientTimeout()))
+            .readFromNearest(loop.chance(0.4))
             .environment(process.scheduler(Pool.RAFT), process.random())
             .build();
     Caller caller = new Caller(process, client.group(group.id), client::close);
@@ -255,13 +275,44 @@ final class Handles {
   }
 
   private void read(Caller caller, ReadConsistency consistency, long horizon, Runnable onSuccess) {
+    Mono<Long> read = caller.handle.read(consistency, ByteString.EMPTY);
+    read(caller, consistency.name(), read, horizon, onSuccess);
+  }
+
+  /** Repeats a stale read, so that some follow each other on different members. */
+  private void poll(Caller caller, long times) {
+    if (times > 0 && !finished) {
+      read(caller, ReadConsistency.STALE, () -> {});
+      loop.after(
+          loop.skewed(cluster.timeouts(3)),
+          () -> caller.process.run(() -> poll(caller, times - 1)));
+    }
+  }
+
+  private void readStale(Caller caller) {
+    long maxAge = 1 + loop.skewed(cluster.timeouts(6));
+    read(
+        caller,
+        "bounded stale",
+        caller.handle.readStale(Duration.ofNanos(maxAge), ByteString.EMPTY),
+        history.horizonBefore(cluster.settings.withDrift(maxAge)),
+        () -> loop.count(Statistic.BOUNDED_READ_SUCCEEDED));
+  }
+
+  private void read(Caller caller, String kind, Mono<Long> read, long horizon, Runnable onSuccess) {
+    long before = seen.getOrDefault(caller.process, 0L);
     call(
         caller,
-        consistency + " read",
-        caller.handle.read(consistency, ByteString.EMPTY).single(),
+        kind + " read",
+        read.single(),
         position -> {
           loop.count(Statistic.HANDLE_READ_SUCCEEDED);
-          history.read(caller.process, consistency.name(), horizon, position);
+          history.read(caller.process, kind, horizon, position);
+          if (position < before) {
+            caller.process.violation(
+                "a " + kind + " read has gone back from position " + before + " to " + position);
+          }
+          seen.merge(caller.process, position, Math::max);
           onSuccess.run();
         },
         error -> checkDocumented(caller, error));

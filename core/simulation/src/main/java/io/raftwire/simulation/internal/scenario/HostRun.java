@@ -33,6 +33,7 @@ final class HostRun {
   private boolean removedHost;
   // The checks of deadlines and watches that follow the recovery.
   private final List<Runnable> timeChecks = new ArrayList<>();
+  private final List<Feeds> feeds = new ArrayList<>();
 
   HostRun(HostDriver hosts) {
     this.hosts = hosts;
@@ -60,11 +61,16 @@ final class HostRun {
     serveBesideFaults();
     cluster.heal();
     updateHosts();
+    feeds.forEach(Feeds::finish);
     hosts.groups.values().forEach(each -> each.workload().finishHandles());
     recover();
     timeChecks.forEach(Runnable::run);
     if (loop.failed() || hosts.live().isEmpty()) {
       return;
+    }
+    if (loop.chance(0.2)) {
+      new FeedDrills(hosts.live().get(0).group()).restart();
+      recover();
     }
     if (cluster.settings.lowLimits > 0 && loop.chance(0.3)) {
       HostDriver.Hosted busy = loop.pick(hosts.live());
@@ -176,6 +182,11 @@ final class HostRun {
     if (requests > 0) {
       hosted.workload().useHandles(loop.pick(List.of(0.0, 0.3, 0.5, 0.8)));
       hosted.workload().start(cluster.settings.duration / requests, nemesis::active);
+      if (index == 0 || loop.chance(0.3)) {
+        Feeds subscribers = new Feeds(hosted.group(), hosted.workload());
+        subscribers.start(nemesis::active);
+        feeds.add(subscribers);
+      }
     }
   }
 

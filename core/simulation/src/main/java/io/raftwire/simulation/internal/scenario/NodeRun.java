@@ -58,7 +58,11 @@ final class NodeRun {
       }
       Deadlines deadlines = new Deadlines(group, workload);
       Watchers watchers = new Watchers(group);
+      Feeds feeds = new Feeds(group, workload);
       startFaults();
+      if (builtIn) {
+        feeds.start(nemesis::active);
+      }
       boolean timed = !builtIn || loop.chance(0.4);
       if (timed) {
         deadlines.start(nemesis::active);
@@ -68,12 +72,17 @@ final class NodeRun {
       nemesis.finish();
       serveWithMajority();
       converge();
+      boolean usedFeeds = feeds.finish();
       boolean usedHandles = workload.finishHandles();
       if (timed) {
         deadlines.finish();
         watchers.finish();
       }
-      if (usedHandles || timed) {
+      if (usedFeeds || usedHandles || timed) {
+        converge();
+      }
+      if (builtIn && loop.chance(0.3)) {
+        new FeedDrills(group).restart();
         converge();
       }
       if (cluster.settings.lowLimits > 0 && loop.chance(0.5)) {

@@ -10,6 +10,7 @@ import io.raftwire.simulation.internal.kernel.SimulationLoop;
 import io.raftwire.simulation.internal.kernel.Statistic;
 import io.raftwire.simulation.internal.model.Group;
 import io.raftwire.simulation.internal.model.NodeInstance;
+import java.time.Duration;
 import java.util.function.Consumer;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
@@ -54,6 +55,20 @@ final class Queries {
                     + committed
                     + ")");
           }
+        });
+  }
+
+  /** Checks that a stale read keeps the bound of its age. */
+  void readStale(NodeInstance target) {
+    long maxAge = 1 + loop.skewed(group.cluster.timeouts(6));
+    long horizon = group.history.horizonBefore(group.cluster.settings.withDrift(maxAge));
+    call(
+        target,
+        "readStale(" + maxAge + " ns)",
+        target.raft().readStale(Duration.ofNanos(maxAge), replica -> replica.observe("a query")),
+        position -> {
+          loop.count(Statistic.BOUNDED_READ_SUCCEEDED);
+          group.history.read(target, "bounded stale", horizon, position);
         });
   }
 

@@ -139,6 +139,7 @@ public final class Runner {
             },
             Stream.of(
                     DeploymentRun.Step.values(),
+                    DeploymentRun.State.values(),
                     ZoneRun.Step.values(),
                     ZoneRun.State.values(),
                     ConditionRun.Step.values(),

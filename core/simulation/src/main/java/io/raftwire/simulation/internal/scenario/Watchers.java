@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.reactivestreams.Subscription;
+import reactor.core.Disposable;
 import reactor.core.publisher.BaseSubscriber;
 
 /** The clients that watch a member's position, and the checks of what they receive. */
@@ -61,15 +62,20 @@ final class Watchers {
     open().forEach(Watcher::dispose);
   }
 
-  /** Checks that a member that has lost its cluster ends its watches. */
+  /** Checks that a member that has lost its cluster ends its watches and feeds. */
   private void isolate(NodeInstance member) {
     Watcher watcher = watch(member);
+    Disposable feed =
+        member.raft().applied(group.history.horizon() + 1).onErrorComplete().subscribe();
     loop.run(cluster.timeouts(loop.between(1, 4)));
     loop.note(member + " is isolated with a watch");
     loop.count(Statistic.WATCH_ISOLATED);
     setBlocked(member.host, true);
     cluster.await(
         () -> "the watch on the isolated " + member + " stays silent", () -> !watcher.isOpen());
+    cluster.await(
+        () -> "the feed on the isolated " + member + " stays silent",
+        () -> feed.isDisposed() || !member.process.alive());
     setBlocked(member.host, false);
   }
 

@@ -6,10 +6,10 @@ import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.RaftwireException;
 import io.raftwire.raft.CompactedException;
+import io.raftwire.raft.client.Applied;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.client.RequestException;
-import io.raftwire.raft.client.Applied;
 import io.raftwire.raft.node.BackupInfo;
 import io.raftwire.raft.node.SlowSubscriberException;
 import io.raftwire.simulation.internal.check.History;
@@ -78,6 +78,10 @@ final class Workload {
   void useHandles(double share) {
     handles = share > 0 ? new Handles(group, this) : null;
     handleShare = share;
+  }
+
+  @Nullable Handles handles() {
+    return handles;
   }
 
   /** Checks and closes the handles on a healed cluster, and returns whether there were any. */
@@ -164,6 +168,8 @@ final class Workload {
       }
     } else if (kind < 75) {
       queries.any(target);
+    } else if (kind < 80) {
+      queries.readStale(target);
     } else if (kind < 98) {
       read(target, loop.pick(List.of(ReadConsistency.values())), () -> {});
     } else if (kind == 98) {

@@ -1,0 +1,201 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.simulation.internal.scenario;
+
+import io.raftwire.raft.CompactedException;
+import io.raftwire.raft.client.RequestException;
+import io.raftwire.simulation.internal.check.FeedChecker;
+import io.raftwire.simulation.internal.check.History;
+import io.raftwire.simulation.internal.disk.Disk;
+import io.raftwire.simulation.internal.kernel.RunSettings;
+import io.raftwire.simulation.internal.kernel.SimulationLoop;
+import io.raftwire.simulation.internal.kernel.Statistic;
+import io.raftwire.simulation.internal.model.CheckedDurableStateMachine;
+import io.raftwire.simulation.internal.model.Cluster;
+import io.raftwire.simulation.internal.model.Group;
+import io.raftwire.simulation.internal.model.HostIncarnation;
+import io.raftwire.simulation.internal.model.Incarnation;
+import io.raftwire.simulation.internal.model.Machine;
+import io.raftwire.simulation.internal.model.NodeInstance;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** The checks of which positions a healthy group's feed has, and which it must not have. */
+final class FeedDrills {
+
+  private static final int SAMPLES = 8;
+
+  private final Group group;
+  private final Cluster cluster;
+  private final SimulationLoop loop;
+
+  FeedDrills(Group group) {
+    this.group = group;
+    this.cluster = group.cluster;
+    this.loop = cluster.loop;
+  }
+
+  /**
+   * Restarts a member, whose feed must still have what it had. Only a compaction beyond the
+   * retention excuses a loss, as at the checkpoint of a durable state machine that stops.
+   */
+  void restart() {
+    long horizon = group.history.horizon();
+    List<NodeInstance> voters =
+        group.up().stream().filter(node -> group.voters().contains(node.id)).toList();
+    if (loop.failed() || horizon == 0 || voters.isEmpty()) {
+      return;
+    }
+    NodeInstance before = loop.pick(voters);
+    NavigableSet<Long> sample = new TreeSet<>(List.of(1L, horizon));
+    for (int i = 0; i < SAMPLES; i++) {
+      sample.add(horizon - loop.skewed(horizon - 1));
+    }
+    long firstIndex = firstIndex(before);
+    boolean retained = retainsAll(before.host);
+    NavigableSet<Long> kept = new TreeSet<>(sample);
+    kept.removeAll(failing(before, sample, true));
+    if (kept.isEmpty() || !before.incarnation.responds()) {
+      return;
+    }
+    loop.count(Statistic.DRILL_FEED_AFTER_RESTART);
+    // After a crash, a store may be ahead of what the member knows of its commands.
+    if (before.replica instanceof CheckedDurableStateMachine || loop.chance(0.4)) {
+      before.incarnation.stop(() -> {});
+    } else {
+      before.host.crash(loop.chance(0.5));
+    }
+    cluster.await(() -> before + " does not restart", () -> isReplaced(before));
+    NodeInstance after = group.node(before.host);
+    if (loop.failed() || after == null || !after.id.equals(before.id)) {
+      return;
+    }
+    NavigableSet<Long> lost = failing(after, kept, false);
+    if (lost.isEmpty()) {
+      return;
+    }
+    // A compaction shortens the feed before it shortens the log.
+    loop.run(cluster.timeouts(2));
+    if (retained || firstIndex(after) <= firstIndex) {
+      after.violation("a restart has shortened its feed by the positions " + lost);
+    }
+  }
+
+  /** Returns whether the retention covers the whole run, and no limit takes precedence. */
+  private boolean retainsAll(Machine host) {
+    return cluster.settings.feedRetention / RunSettings.MAX_SPEEDUP > 2 * loop.now()
+        && loop.maxClockOffset == 0
+        && cluster.settings.lowLimits == 0
+        && host.disk.capacity == Disk.UNLIMITED
+        && host.disk.used(List.of(Incarnation.DIRECTORY, "log")) < cluster.settings.maxLogBytes / 3;
+  }
+
+  // The placement may also have moved the replica away.
+  private boolean isReplaced(NodeInstance former) {
+    Machine host = former.host;
+    NodeInstance current = group.node(host);
+    return current == null
+        ? !group.voters().contains(former.id)
+        : !current.equals(former) && current.running && current.raft().status().ready();
+  }
+
+  /** Returns the positions that a member reports as gone, and on request those of any failure. */
+  private NavigableSet<Long> failing(
+      NodeInstance member, NavigableSet<Long> positions, boolean anyFailure) {
+    NavigableSet<Long> failing = new TreeSet<>();
+    await(
+        member,
+        "a feed",
+        Flux.fromIterable(positions)
+            .flatMap(
+                from ->
+                    member
+                        .raft()
+                        .applied(from)
+                        .next()
+                        .doOnNext(new FeedChecker(group.history, from, member::violation)::emitted)
+                        .doOnError(
+                            error -> anyFailure || error instanceof CompactedException,
+                            error -> failing.add(from))
+                        .onErrorComplete())
+            .then());
+    return failing;
+  }
+
+  /** Finds the first entry of a member's log by bisection. */
+  private long firstIndex(NodeInstance member) {
+    AtomicLong low = new AtomicLong(1);
+    AtomicLong high = new AtomicLong(member.raft().status().commitIndex() + 1);
+    Mono<?> step =
+        Mono.defer(
+            () -> {
+              long middle = (low.get() + high.get()) / 2;
+              return member
+                  .raft()
+                  .log()
+                  .read(middle, 0)
+                  .doOnSuccess(entries -> high.set(middle))
+                  .doOnError(error -> low.set(middle + 1))
+                  .onErrorComplete();
+            });
+    await(member, "a read of the log", step.repeat(() -> low.get() < high.get()).then());
+    return low.get();
+  }
+
+  private void await(NodeInstance member, String name, Mono<?> request) {
+    Disposable running = request.subscribe();
+    cluster.await(
+        () -> name + " on " + member + " stays silent",
+        () -> running.isDisposed() || !member.process.alive());
+  }
+
+  /**
+   * Checks that a group that was restored or forced refuses the positions of its ancestor. A feed
+   * may emit what the ancestor has applied, but nothing of this group's own.
+   */
+  void resumeFromAncestor() {
+    History ancestor = group.history.ancestor();
+    if (ancestor == null || loop.failed() || group.up().isEmpty()) {
+      return;
+    }
+    long from = 1 + (loop.chance(0.5) ? ancestor.horizon() : loop.between(0, ancestor.horizon()));
+    FeedChecker checker =
+        new FeedChecker(
+            ancestor, from, problem -> loop.violation("after a restore or a force, " + problem));
+    AtomicBoolean refused = new AtomicBoolean();
+    for (int attempts = 3; attempts > 0 && !refused.get() && !group.up().isEmpty(); attempts--) {
+      NodeInstance member = loop.pick(group.up());
+      Feeds.Source source =
+          member.incarnation instanceof HostIncarnation host && loop.chance(0.5)
+              ? Feeds.Source.of(host.process, host.raft.group(group.id))
+              : Feeds.Source.of(member);
+      await(
+          member,
+          "a feed from the earlier position " + checker.next(),
+          source
+              .feed()
+              .apply(checker.next())
+              .doOnNext(checker::emitted)
+              .doOnError(
+                  CompactedException.class,
+                  gone -> {
+                    checker.compacted(gone.position());
+                    refused.set(true);
+                  })
+              .onErrorComplete(
+                  e -> e instanceof CompactedException || e instanceof RequestException)
+              .then());
+    }
+    if (refused.get()) {
+      loop.count(DeploymentRun.State.EARLIER_POSITION_REFUSED);
+    } else {
+      loop.violation(group + " does not refuse position " + from + " of its ancestor");
+    }
+  }
+}
