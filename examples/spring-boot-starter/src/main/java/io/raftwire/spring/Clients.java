@@ -84,7 +84,10 @@ final class Clients implements DisposableBean {
 
   private RaftClient.Builder<?, ?, ?, ?> builder(Codecs<?, ?, ?, ?> codecs) {
     RaftClient.Builder<?, ?, ?, ?> builder =
-        RaftClient.builder(codecs).urls(urls.toString()).discovery(properties.discovery());
+        RaftClient.builder(codecs)
+            .urls(urls.toString())
+            .discovery(properties.discovery())
+            .readFromNearest(properties.readFromNearest());
     optional("client.request-timeout", properties.requestTimeout(), builder::requestTimeout);
     return builder;
   }

@@ -32,8 +32,8 @@ import reactor.core.publisher.Sinks;
  * <p>A node or host starts only once. So each further start builds a new one, to which the injected
  * proxy then delegates.
  *
- * <p>A watch never completes, so the web server's graceful shutdown would wait for it. This
- * lifecycle has the highest phase, so it stops before the web server, and then fails all watches.
+ * <p>A watch or a feed never completes, so the web server's graceful shutdown would wait for it.
+ * This lifecycle has the highest phase, so it stops before the web server, and then fails them all.
  */
 final class MemberProxy implements SmartLifecycle {
 
@@ -72,7 +72,9 @@ final class MemberProxy implements SmartLifecycle {
     return switch (method.getName()) {
       // If the argument is a proxy too, it compares the two targets in turn.
       case "equals" -> Objects.equals(arguments[0], target.get());
-      case "watch" -> ((Flux<?>) call.get()).takeUntilOther(stopping.asMono());
+      case "watch" -> untilStopping(call.get());
+      // Without a position, a subscriber expects every command that this member applies.
+      case "applied" -> method.getParameterCount() == 0 ? call.get() : untilStopping(call.get());
       // An application keeps these across restarts of the host.
       case "admin", "catalog" -> proxy(method.getReturnType(), call);
       case "group" -> {
@@ -87,7 +89,11 @@ final class MemberProxy implements SmartLifecycle {
     };
   }
 
-  /** Replaces the nodes and handles in what a host returns, so that their watches fail too. */
+  private Flux<?> untilStopping(Object flux) {
+    return ((Flux<?>) flux).takeUntilOther(stopping.asMono());
+  }
+
+  /** Replaces the nodes and handles in what a host returns, so that their fluxes fail too. */
   private Object proxyParts(Object result, Supplier<Object> host) {
     if (result instanceof RaftNode) {
       return proxy(RaftNode.class, () -> result);
@@ -135,7 +141,7 @@ final class MemberProxy implements SmartLifecycle {
   @Override
   public void stop() {
     running = false;
-    String message = "the application is stopping; watch again, on any member";
+    String message = "the application is stopping; subscribe again, on any member";
     var unused =
         stopping.tryEmitError(new RequestException(Reason.NOT_RUNNING, false, message, null));
   }

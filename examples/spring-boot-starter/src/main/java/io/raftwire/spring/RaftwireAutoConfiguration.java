@@ -90,6 +90,7 @@ public final class RaftwireAutoConfiguration {
           RaftNodeBuilder<C, R, S> builder =
               nodeBuilder((S) bean.unusedInstance(), bean.<C, R>codecs());
           configure(builder, settings, beans);
+          settings.applyToNode(builder);
           builder
               .transport(RaftHttpTransport.factory(settings.transport(customizers(beans))))
               .recorder(recorder);
@@ -123,7 +124,7 @@ public final class RaftwireAutoConfiguration {
         () -> {
           RaftHostBuilder<C, R, S> builder = hostBuilder(factory::create, bean.<C, R>codecs());
           configure(builder, settings, beans);
-          settings.applyPlacement(builder);
+          settings.applyToHost(builder);
           builder
               .transport(HttpMultiplexTransport.factory(settings.transport(customizers(beans))))
               .recorder(recorder);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.spring;
 
+import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.client.AccessDeniedException;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.CommandTooLargeException;
@@ -48,6 +49,11 @@ final class RaftwireProblemDetails {
   @ExceptionHandler
   ProblemDetail unknown(UnknownGroupException e) {
     return problem(404, e);
+  }
+
+  @ExceptionHandler
+  ProblemDetail gone(CompactedException e) {
+    return problem(410, e);
   }
 
   private static ProblemDetail problem(int status, Exception e) {

@@ -24,6 +24,10 @@ import org.springframework.util.unit.DataSize;
  * @param clusterName Name that keeps deployments apart, of up to 128 characters.
  * @param applicationVersion Version of the application that this member publishes, so that all
  *     members can see the lowest one. By default it is 0.
+ * @param learner Whether this member stays a learner, which does not vote, when it joins a running
+ *     cluster. Only for a node.
+ * @param priority This member's preference as the leader: the caught-up voter with the highest one
+ *     leads. By default it is 1.
  * @param listenUrl URL on which to listen for peers. By default it is the member's URL, with a host
  *     name replaced by all addresses.
  * @param secretFile Path of the file with the cluster's secret, which gives the peers mutual TLS.
@@ -49,6 +53,8 @@ import org.springframework.util.unit.DataSize;
  * @param maxLogSize Size above which the write-ahead log is compacted regardless of slow followers.
  *     The volume should have three times this size free, and 256 MB. By default it is 2 GB, and for
  *     a host at most the maximum heap.
+ * @param feedRetention Time for which commands stay in the log for feeds, within the log's maximum
+ *     size. By default it is 10 s.
  * @param groups Number of groups, with ids from 0, that the hosts create once their cluster is
  *     founded.
  * @param zone Name of the hosts that may fail together with this one, such as eu-1a. Each group's
@@ -72,6 +78,8 @@ public record RaftwireProperties(
     @DefaultValue List<String> initialMembers,
     @Nullable String clusterName,
     @Nullable Integer applicationVersion,
+    @DefaultValue("false") boolean learner,
+    @Nullable Integer priority,
     @Nullable String listenUrl,
     @Nullable String secretFile,
     @Nullable String secret,
@@ -84,6 +92,7 @@ public record RaftwireProperties(
     @Nullable DataSize maxCommandSize,
     @Nullable Long snapshotCount,
     @Nullable DataSize maxLogSize,
+    @Nullable Duration feedRetention,
     @DefaultValue("0") int groups,
     @Nullable String zone,
     @Nullable Boolean balanceReplicas,
@@ -115,6 +124,8 @@ public record RaftwireProperties(
    *     must present a certificate.
    * @param allowUnauthenticated Whether other machines may use the port without a credential. Only
    *     for a network that admits nothing but trusted clients.
+   * @param allowFeeds Whether the port serves feeds, which show a client the commands of all
+   *     callers.
    * @param maxRequestSize Maximum size of a client's command or query in JSON, which is the codec's
    *     maxRequestBytes. It does not apply to a member's own commands, or to a Codec bean.
    */
@@ -126,6 +137,7 @@ public record RaftwireProperties(
       @Nullable String secret,
       @Nullable String sslBundle,
       @DefaultValue("false") boolean allowUnauthenticated,
+      @DefaultValue("false") boolean allowFeeds,
       @DefaultValue("64KB") DataSize maxRequestSize)
       implements Credential.Source {
 
@@ -152,6 +164,8 @@ public record RaftwireProperties(
    *     behind a load balancer or NAT.
    * @param duplex Whether all requests to a URL share one exchange. Turn it off behind a proxy that
    *     buffers requests.
+   * @param readFromNearest Whether reads, watches and feeds go to the nearest member instead of the
+   *     leader.
    */
   @InternalApi
   public record Client(
@@ -161,7 +175,8 @@ public record RaftwireProperties(
       @Nullable String sslBundle,
       @Nullable Duration requestTimeout,
       @DefaultValue("true") boolean discovery,
-      @DefaultValue("true") boolean duplex)
+      @DefaultValue("true") boolean duplex,
+      @DefaultValue("false") boolean readFromNearest)
       implements Credential.Source {
 
     /** Leaves out the other properties, which may have secrets. */

@@ -11,6 +11,7 @@ import io.raftwire.http.client.RaftHttpClientPort;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.raft.host.RaftHostBuilder;
 import io.raftwire.raft.node.AbstractRaftBuilder;
+import io.raftwire.raft.node.RaftNodeBuilder;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.util.ObjectUtils;
 import org.springframework.util.StringUtils;
+import reactor.core.publisher.Mono;
 
 /** Applies the properties to the builders, which validate them. Each error names its property. */
 final class Settings {
@@ -75,14 +77,28 @@ final class Settings {
     optional("request-timeout", properties.requestTimeout(), builder::requestTimeout);
     optional("snapshot-count", properties.snapshotCount(), builder::snapshotCount);
     optional("max-log-size", properties.maxLogSize(), size -> builder.maxLogBytes(size.toBytes()));
+    optional("feed-retention", properties.feedRetention(), builder::feedRetention);
     optional(
         "max-command-size",
         properties.maxCommandSize(),
         size -> builder.maxCommandBytes(Math.toIntExact(size.toBytes())));
   }
 
-  /** Applies what only hosts have. */
-  void applyPlacement(RaftHostBuilder<?, ?, ?> builder) {
+  /** Applies what a node's builder adds. */
+  void applyToNode(RaftNodeBuilder<?, ?, ?> builder) {
+    builder.learner(properties.learner());
+    optional("priority", properties.priority(), builder::priority);
+  }
+
+  /** Applies what a host's builder adds. */
+  void applyToHost(RaftHostBuilder<?, ?, ?> builder) {
+    if (properties.learner()) {
+      throw new InvalidSetupException(
+          "The property raftwire.learner is invalid: true (expected: not set, because the host of a"
+              + " StateMachineFactory bean cannot be a learner)",
+          "Remove raftwire.learner. To keep the leaders on other hosts, set raftwire.priority=0.");
+    }
+    optional("priority", properties.priority(), builder::priority);
     optional("zone", properties.zone(), builder::zone);
     optional("balance-replicas", properties.balanceReplicas(), builder::balanceReplicas);
     optional("dead-host-timeout", properties.deadHostTimeout(), builder::deadHostTimeout);
@@ -115,7 +131,8 @@ final class Settings {
     String name = listenUrl != null ? "client-port.listen-url" : "client-port.url";
     RaftHttpClientPort.Builder builder =
         RaftHttpClientPort.builder(url.toString())
-            .allowUnauthenticated(given.allowUnauthenticated());
+            .allowUnauthenticated(given.allowUnauthenticated())
+            .allowFeeds(given.allowFeeds());
     if (listenUrl != null) {
       builder.listenUrl(listenUrl.toString());
     }
@@ -133,9 +150,20 @@ final class Settings {
       builder.authorizer(authorizer);
     }
     customizers.forEach(customizer -> customizer.clientPort(builder));
-    ClientPort port = builder.build();
-    return Optional.of(
-        context -> port.bind(context).onErrorMap(e -> ListenFailures.explain(name, e)));
+    return Optional.of(new NamedPort(builder.build(), name));
+  }
+
+  /** A port whose failure to listen names its property. */
+  private record NamedPort(ClientPort port, String property) implements ClientPort {
+    @Override
+    public Mono<Listener> bind(Context context) {
+      return port.bind(context).onErrorMap(e -> ListenFailures.explain(property, e));
+    }
+
+    @Override
+    public boolean allowsFeeds() {
+      return port.allowsFeeds();
+    }
   }
 
   private static InvalidSetupException missingCredential(String prefix, Object listening) {

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.raftwire.http.multiplex.HttpMultiplexTransport;
+import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.RequestException;
@@ -19,7 +20,10 @@ import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.StateMachine;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,6 +101,8 @@ class RaftwireAutoConfigurationTest {
           max-command-size=3GB         | max-command-size   | 3221225472B
           max-command-size=1GB         | max-command-size   | 14680064
           application-version=-1       | application-version| at least 0
+          priority=-1                  | priority           | at least 0
+          feed-retention=-1s           | feed-retention     | PT-1S
           groups=-1                    | groups             | at least 0
           groups=2                     | groups             | StateMachine bean
           zone=a                       | zone               | StateMachine bean
@@ -156,7 +162,7 @@ class RaftwireAutoConfigurationTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"zone, eu/1", "dead-host-timeout, 0ms"})
+  @CsvSource({"zone, eu/1", "dead-host-timeout, 0ms", "priority, -1", "learner, true"})
   void aWrongPropertyOfAHostIsNamed(String property, String value) {
     application()
         .withUserConfiguration(Sums.class)
@@ -215,6 +221,59 @@ class RaftwireAutoConfigurationTest {
   }
 
   @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @SuppressWarnings("unchecked")
+  void aPropertyRetainsCommandsForFeeds(boolean retained) {
+    RaftwireCustomizer compactsAll =
+        new RaftwireCustomizer() {
+          @Override
+          public void node(RaftNodeBuilder<?, ?, ?> builder) {
+            builder.snapshotCatchUpEntries(0);
+          }
+        };
+    application()
+        .withBean(Sum.class)
+        .withBean(RaftwireCustomizer.class, () -> compactsAll)
+        .withUserConfiguration(OnTestMember.class)
+        .withPropertyValues(
+            "raftwire.request-timeout=1m", "raftwire.feed-retention=" + (retained ? "1h" : "0"))
+        .run(
+            context -> {
+              RaftNode<Long, Long, Sum> node = context.getBean(RaftNode.class);
+              for (long amount = 1; amount <= 3; amount++) {
+                node.propose(amount).then(node.snapshot()).block();
+              }
+              if (retained) {
+                assertThat(node.applied(1).blockFirst().command()).contains(1L);
+              } else {
+                assertThatThrownBy(node.applied(1)::blockFirst)
+                    .isInstanceOf(CompactedException.class);
+              }
+            });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @SuppressWarnings("unchecked")
+  void aPropertyLetsTheClientPortServeFeeds(boolean allowed) {
+    String url = "http://127.0.0.1:" + Fixtures.freePorts(1).get(0);
+    application()
+        .withBean(Sum.class)
+        .withPropertyValues("raftwire.client-port.url=" + url, "raftwire.request-timeout=1m")
+        .withPropertyValues(
+            allowed ? new String[] {"raftwire.client-port.allow-feeds=true"} : new String[0])
+        .run(
+            context -> {
+              RaftNode<Long, Long, Sum> node = context.getBean(RaftNode.class);
+              node.found().then(node.propose(5L)).block();
+              URL feed = URI.create(url + "/groups/0/applied?from=1").toURL();
+              var connection = (HttpURLConnection) feed.openConnection();
+              assertThat(connection.getResponseCode()).isEqualTo(allowed ? 200 : 403);
+              connection.disconnect();
+            });
+  }
+
+  @ParameterizedTest
   @ValueSource(classes = {Sum.class, Sums.class})
   void aTakenPortIsNamed(Class<?> bean) throws IOException {
     try (ServerSocket taken = new ServerSocket(0)) {
@@ -245,7 +304,7 @@ class RaftwireAutoConfigurationTest {
   }
 
   @Test
-  void aHandleFromBeforeTheStartFollowsRestartsAndItsWatchesFailFirst() {
+  void aHandleFromBeforeTheStartFollowsRestartsAndItsWatchesAndFeedsFailFirst() {
     application()
         .withUserConfiguration(JobQueue.Factory.class, EarlyHandle.class, OnTestMember.class)
         .withPropertyValues("raftwire.groups=1", "raftwire.request-timeout=1m")
@@ -256,8 +315,10 @@ class RaftwireAutoConfigurationTest {
                 assertThat(jobs.propose(new JobQueue.Add("a")).block()).isEqualTo("a");
                 assertThat(jobs.read(new JobQueue.Size()).block()).isEqualTo(size);
                 var watch = jobs.watch(new JobQueue.Size()).then().toFuture();
+                var feed = jobs.applied(1).then().toFuture();
                 context.stop();
                 assertThatThrownBy(watch::get).hasMessageContaining("the application is stopping");
+                assertThatThrownBy(feed::get).hasMessageContaining("the application is stopping");
                 context.start();
               }
             });
@@ -482,7 +543,7 @@ class RaftwireAutoConfigurationTest {
 
   @Test
   @SuppressWarnings("unchecked")
-  void aHostFailsItsWatchesFirstAndStartsAgain() {
+  void aHostFailsItsWatchesAndFeedsFirstAndStartsAgain() {
     application()
         .withUserConfiguration(Sums.class, OnTestMember.class)
         .withPropertyValues("raftwire.groups=1", "raftwire.request-timeout=1m")
@@ -495,7 +556,8 @@ class RaftwireAutoConfigurationTest {
               var watches =
                   Stream.of(node, host.replicas().get(0L), host.startGroup(0).block())
                       .map(same -> assertThat(same).isEqualTo(node).actual())
-                      .map(same -> same.watch(Sum::value).then().toFuture())
+                      .flatMap(same -> Stream.of(same.watch(Sum::value), same.applied(1)))
+                      .map(flux -> flux.then().toFuture())
                       .toList();
 
               context.stop();
