@@ -20,6 +20,8 @@
     <!-- Spring Boot's, which the parent's version would otherwise replace in the tests. -->
     <logback.version>1.5.34</logback.version>
     <forkCount>1</forkCount>
+    <!-- The browser test needs Playwright, which is large; the interop profile enables both. -->
+    <test.browser>**/*InteropTest.java</test.browser>
   </properties>
 
   <dependencyManagement>
@@ -136,6 +138,16 @@
             </path>
           </annotationProcessorPaths>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <testExcludes>
+                <testExclude>${test.browser}</testExclude>
+              </testExcludes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
@@ -157,6 +169,25 @@
         <spring-boot.version>4.2.1</spring-boot.version>
         <logback.version>1.6.10</logback.version>
       </properties>
+    </profile>
+    <profile>
+      <id>interop</id>
+      <properties>
+        <test.browser>none</test.browser>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.raftwire</groupId>
+          <artifactId>raftwire-metrics-node</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>com.microsoft.playwright</groupId>
+          <artifactId>playwright</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
     </profile>
   </profiles>
 </project>
