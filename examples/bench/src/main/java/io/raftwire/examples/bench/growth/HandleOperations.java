@@ -9,6 +9,7 @@ import io.raftwire.raft.client.RaftGroup;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 
@@ -33,6 +34,7 @@ final class HandleOperations {
           row("client-queries", "in flight", 3_700, SingleHost::client, HandleOperations::queries),
           row("client-streams", "streams", 3_700, SingleHost::client, HandleOperations::streams),
           row("client-watchers", "watchers", 2_700, SingleHost::client, HandleOperations::watchers),
+          row("client-feeds", "feeds", 2_700, SingleHost::client, HandleOperations::feeds),
           row(
               "handle-commands",
               "in flight",
@@ -83,13 +85,23 @@ final class HandleOperations {
   }
 
   private static void watchers(Handles handles, int size, Trial trial) throws Exception {
+    follow(() -> handles.group(0).watch(0L), handles, size, trial);
+  }
+
+  private static void feeds(Handles handles, int size, Trial trial) throws Exception {
+    follow(() -> handles.group(0).applied(1), handles, size, trial);
+  }
+
+  /** Each subscriber gets one item at once, and one after a command. */
+  private static void follow(Supplier<Publisher<?>> source, Handles handles, int size, Trial trial)
+      throws Exception {
     Audience watchers = new Audience();
     trial.time(
         () -> {
           // If all came at once, the last ones could time out before their first value.
           for (int present = 0; present < size; present += WATCHERS_AT_ONCE) {
             int more = Math.min(WATCHERS_AT_ONCE, size - present);
-            watchers.subscribe(more, () -> handles.group(0).watch(0L));
+            watchers.subscribe(more, source);
             watchers.expect(present + more);
           }
         });

@@ -64,7 +64,7 @@ final class SingleHost implements AutoCloseable {
             .url(url)
             .initialMembers(url)
             .transport(HttpMultiplexTransport::create)
-            .clientPort(RaftHttpClientPort.at(clientUrl))
+            .clientPort(RaftHttpClientPort.builder(clientUrl).allowFeeds(true).build())
             .recorder(recorder)
             .build();
     next.start().block();

@@ -85,9 +85,13 @@ enum Library {
       classPath();
       return;
     }
-    String source = target().resolveSibling("").toString();
+    buildGo(target().resolveSibling(""), target().resolve(toString()));
+  }
+
+  static void buildGo(Path source, Path program) throws IOException, InterruptedException {
     ProcessBuilder go =
-        new ProcessBuilder("go", "build", "-C", source, "-trimpath", "-o", "target/" + this, ".");
+        new ProcessBuilder(
+            "go", "build", "-C", source.toString(), "-trimpath", "-o", program.toString(), ".");
     go.environment().put("CGO_ENABLED", "0"); // needs no C compiler
     String failure = "cannot build " + source + " (expected: Go 1.27 on the PATH)";
     int status;

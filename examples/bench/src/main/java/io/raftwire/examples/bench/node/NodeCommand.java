@@ -18,7 +18,13 @@ import picocli.CommandLine.Command;
           + " failed proposal aborts the run. The defaults take about six minutes.",
       ""
     },
-    subcommands = {HeapCommand.class, FailoverCommand.class, SnapshotCommand.class},
+    subcommands = {
+      HeapCommand.class,
+      FailoverCommand.class,
+      SnapshotCommand.class,
+      FeedCommand.class,
+      NearCommand.class
+    },
     sortOptions = false,
     mixinStandardHelpOptions = true)
 public final class NodeCommand extends RoundsCommand {

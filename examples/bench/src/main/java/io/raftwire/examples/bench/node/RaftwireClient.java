@@ -26,11 +26,19 @@ final class RaftwireClient implements Cluster {
 
   private RaftwireClient(String url) {
     this.url = PeerUrl.parse(url);
-    RaftHttpConnector.Builder http = RaftHttpConnector.builder();
-    Deployment.clientTls().ifPresent(http::tls);
-    connector = http.recorder(MicrometerRecorder.builder(Deployment.registry()).build()).build();
+    connector = connector();
     group =
         RaftClient.builder(RaftwireCluster.CODECS).urls(url).connector(connector).build().group(0);
+  }
+
+  private static GroupConnector connector() {
+    RaftHttpConnector.Builder http = RaftHttpConnector.builder();
+    Deployment.clientTls().ifPresent(http::tls);
+    return http.recorder(MicrometerRecorder.builder(Deployment.registry()).build()).build();
+  }
+
+  static RaftClient.Builder<ByteString, Long, Long, Long> builder(String urls) {
+    return RaftClient.builder(RaftwireCluster.CODECS).urls(urls).connector(connector());
   }
 
   /** Runs the client's process; see {@link Cluster#serve}. */
@@ -45,11 +53,14 @@ final class RaftwireClient implements Cluster {
           (unused, onSuccess, onFailure) ->
               group.read(0L).subscribe(count -> onSuccess.run(), onFailure));
     }
-    return Optional.of(
-        (command, onSuccess, onFailure) ->
-            group
-                .propose(UnsafeByteOperations.unsafeWrap(command))
-                .subscribe(count -> onSuccess.run(), onFailure));
+    return Optional.of(proposer(group));
+  }
+
+  static Proposer proposer(RaftGroup<ByteString, Long, ?, ?> group) {
+    return (command, onSuccess, onFailure) ->
+        group
+            .propose(UnsafeByteOperations.unsafeWrap(command))
+            .subscribe(count -> onSuccess.run(), onFailure);
   }
 
   @Override

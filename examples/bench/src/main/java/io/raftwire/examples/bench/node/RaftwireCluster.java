@@ -76,16 +76,16 @@ final class RaftwireCluster implements Cluster, AutoCloseable {
               ports.subList(0, 3),
               node -> {
                 if (clientPorts.hasNext()) {
-                  node.clientPort(clientPort(clientPorts.next()));
+                  node.clientPort(clientPort(clientPorts.next()).build());
                 }
               });
         });
   }
 
-  private static RaftHttpClientPort clientPort(int port) {
+  static RaftHttpClientPort.Builder clientPort(int port) {
     RaftHttpClientPort.Builder builder = RaftHttpClientPort.builder(Deployment.url(port));
     Deployment.clientTls().ifPresent(builder::tls);
-    return builder.build();
+    return builder;
   }
 
   private RaftNode<ByteString, Long, Counter> build(MemberId id) {

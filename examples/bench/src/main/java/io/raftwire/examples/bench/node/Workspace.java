@@ -80,9 +80,28 @@ public final class Workspace implements AutoCloseable {
     if (library.hasTls()) {
       builder.environment().putAll(Deployment.SECRETS);
     }
+    return new Jvm(library, start(builder));
+  }
+
+  /** Starts a process that stops with this workspace. */
+  Process start(ProcessBuilder builder) throws IOException {
     Process process = builder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
     processes.add(process);
-    return new Jvm(library, process);
+    return process;
+  }
+
+  /** Returns the fields of a process's next response, and copies other lines to standard error. */
+  static List<String> receive(Process process, String name) throws IOException {
+    while (true) {
+      String line = process.inputReader().readLine();
+      if (line == null) {
+        throw new IOException("the process of " + name + " exited unexpectedly");
+      }
+      if (line.startsWith(Cluster.RESPONSE)) {
+        return List.of(line.substring(Cluster.RESPONSE.length()).split(" ", -1));
+      }
+      System.err.println(line);
+    }
   }
 
   /** Starts a JVM with a main class of this program, and without secrets. */
@@ -122,18 +141,8 @@ public final class Workspace implements AutoCloseable {
       process.outputWriter().append(request).append('\n').flush();
     }
 
-    /** Returns the fields of the next response, and copies other lines to standard error. */
     List<String> receive() throws IOException {
-      while (true) {
-        String line = process.inputReader().readLine();
-        if (line == null) {
-          throw new IOException("the process of " + library + " exited unexpectedly");
-        }
-        if (line.startsWith(Cluster.RESPONSE)) {
-          return List.of(line.substring(Cluster.RESPONSE.length()).split(" ", -1));
-        }
-        System.err.println(line);
-      }
+      return Workspace.receive(process, library.toString());
     }
 
     long cpuNanos() {
