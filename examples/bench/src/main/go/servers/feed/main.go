@@ -23,6 +23,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -149,7 +150,8 @@ func (all clients) write(count, bytes int) *sync.WaitGroup {
 // subscribe starts watches. Each call of await returns when all have received another batch of events.
 func (all clients) subscribe(count int, from int64, batch int) (await, cancel func()) {
 	ctx, cancel := context.WithCancel(context.Background())
-	batches := make(chan struct{}, count)
+	batches := make(chan struct{}, 1)
+	var arrivals atomic.Int64
 	for i := range count {
 		go func() {
 			next := from
@@ -158,7 +160,7 @@ func (all clients) subscribe(count int, from int64, batch int) (await, cancel fu
 					if event.Kv.ModRevision != next {
 						log.Fatalf("revision %d (expected: %d)", event.Kv.ModRevision, next)
 					}
-					if next++; (next-from)%int64(batch) == 0 {
+					if next++; (next-from)%int64(batch) == 0 && arrivals.Add(1)%int64(count) == 0 {
 						batches <- struct{}{}
 					}
 				}
@@ -166,13 +168,10 @@ func (all clients) subscribe(count int, from int64, batch int) (await, cancel fu
 		}()
 	}
 	return func() {
-		timeout := time.After(time.Minute)
-		for range count {
-			select {
-			case <-batches:
-			case <-timeout:
-				log.Fatal("a watch did not receive its events within a minute")
-			}
+		select {
+		case <-batches:
+		case <-time.After(time.Minute):
+			log.Fatal("a watch did not receive its events within a minute")
 		}
 	}, cancel
 }

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
@@ -114,7 +115,7 @@ final class FeedClient implements Cluster {
   }
 
   private void catchUp(int subscribers) throws IOException, InterruptedException {
-    try (Feeds feeds = new Feeds(backlog, Long.MAX_VALUE)) {
+    try (Feeds feeds = new Feeds(subscribers, backlog, Long.MAX_VALUE)) {
       feeds.open(subscribers, 0, backlogFrom);
       feeds.awaitBatch();
     }
@@ -122,7 +123,7 @@ final class FeedClient implements Cluster {
 
   private String live(int subscribers, int batch, int millis)
       throws IOException, InterruptedException {
-    try (Feeds feeds = new Feeds(batch, Long.MAX_VALUE)) {
+    try (Feeds feeds = new Feeds(subscribers, batch, Long.MAX_VALUE)) {
       feeds.open(subscribers, 0, nextPosition());
       Step step =
           () -> {
@@ -135,7 +136,7 @@ final class FeedClient implements Cluster {
   }
 
   private String stalled(int count, int millis) throws IOException, InterruptedException {
-    try (Feeds feeds = new Feeds(1, 1)) {
+    try (Feeds feeds = new Feeds(count, 1, 1)) {
       feeds.open(count, 0, nextPosition());
       write(1, Load.BYTES).block();
       return writeBeside(feeds, millis);
@@ -143,7 +144,7 @@ final class FeedClient implements Cluster {
   }
 
   private String quiet(int count, int millis) throws IOException, InterruptedException {
-    try (Feeds feeds = new Feeds(1, Long.MAX_VALUE)) {
+    try (Feeds feeds = new Feeds(count, 1, Long.MAX_VALUE)) {
       for (int i = 0; i < count; i++) {
         feeds.open(1, 1L + i % quiet.size(), quiet.get(i % quiet.size()));
       }
@@ -189,17 +190,20 @@ final class FeedClient implements Cluster {
 
     private final int batch;
     private final long demand;
+    private final int count;
     private final List<Disposable> subscribers = new ArrayList<>();
+    private final AtomicLong arrivals = new AtomicLong();
     private final Semaphore batches = new Semaphore(0);
     private volatile @Nullable Throwable failure;
 
-    Feeds(int batch, long demand) {
+    Feeds(int count, int batch, long demand) {
+      this.count = count;
       this.batch = batch;
       this.demand = demand;
     }
 
-    void open(int count, long group, long from) {
-      for (int i = 0; i < count; i++) {
+    void open(int feeds, long group, long from) {
+      for (int i = 0; i < feeds; i++) {
         Flux<Applied<ByteString, Void>> feed =
             clients.get(subscribers.size() % CLIENTS).group(group).applied(from);
         subscribers.add(feed.subscribeWith(new Verifier(from)));
@@ -211,7 +215,7 @@ final class FeedClient implements Cluster {
     }
 
     void awaitBatch() throws IOException, InterruptedException {
-      if (!batches.tryAcquire(subscribers.size(), 1, TimeUnit.MINUTES)) {
+      if (count > 0 && !batches.tryAcquire(1, TimeUnit.MINUTES)) {
         throw new IOException("a feed did not receive its events within a minute");
       }
     }
@@ -245,7 +249,8 @@ final class FeedClient implements Cluster {
               "position " + event.position() + " (expected: at least " + next + ")");
         }
         next = event.position() + 1;
-        if (++received % batch == 0) {
+        // Only the last subscriber wakes the measuring thread.
+        if (++received % batch == 0 && arrivals.incrementAndGet() % count == 0) {
           batches.release();
         }
       }
