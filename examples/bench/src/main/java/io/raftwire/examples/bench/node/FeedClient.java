@@ -8,7 +8,6 @@ import io.raftwire.raft.client.Applied;
 import io.raftwire.raft.client.RaftClient;
 import io.raftwire.raft.client.RaftGroup;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +32,7 @@ final class FeedClient implements Cluster {
   private static final int IN_FLIGHT = 256;
 
   /** Lets the members open or release the idle feeds before the writers start. */
-  private static final Duration SETTLE = Duration.ofMillis(500);
+  private static final long SETTLE_MILLIS = 500;
 
   private final List<RaftClient<ByteString, Long, Long, Long>> clients;
   private final RaftGroup<ByteString, Long, Long, Long> written;
@@ -154,7 +153,8 @@ final class FeedClient implements Cluster {
 
   private String writeBeside(Feeds feeds, int millis) throws IOException, InterruptedException {
     feeds.awaitBatch(); // its first event proves that a member serves a feed
-    Thread.sleep(SETTLE);
+    // A feed without demand is idle only once it has prefetched its next pages.
+    Load.atRate(RaftwireClient.proposer(written), 100, SETTLE_MILLIS);
     Load load = Load.start(RaftwireClient.proposer(written), IN_FLIGHT, Load.BYTES);
     Thread.sleep(millis);
     Load.Result result = load.stop();
