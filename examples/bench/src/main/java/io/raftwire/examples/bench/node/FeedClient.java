@@ -161,7 +161,7 @@ final class FeedClient implements Cluster {
     return response(result.count(), result.nanos(), result.latencies());
   }
 
-  private static String repeat(long events, int millis, Step step)
+  private static String repeat(int events, int millis, Step step)
       throws IOException, InterruptedException {
     Histogram times = new Histogram(3);
     long start = System.nanoTime();
