@@ -27,6 +27,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.test.scheduler.VirtualTimeScheduler;
+import reactor.test.subscriber.TestSubscriber;
 
 /**
  * The members are a, b and c, and a leads. Each result is the name of the member that served it.
@@ -39,6 +40,8 @@ class NearReadsTest {
   private final Set<String> down = new HashSet<>();
   private final Sinks.Many<String> crashes = Sinks.many().multicast().directBestEffort();
   private final List<Long> minIndexes = new ArrayList<>();
+  private final Set<String> feeding = new HashSet<>();
+  private int pagesPerFeed = 1;
 
   private RaftGroup<String, String, String, String> group(String hosts, boolean near) {
     var client =
@@ -65,17 +68,23 @@ class NearReadsTest {
     var cluster = new GroupResponse.Cluster(9, urls);
     Mono<Long> roundTrip = Mono.delay(Duration.ofMillis(millis.get(host)), time);
     if (request.kind() == GroupRequest.Kind.FEED) {
-      long position = request.position();
-      ByteString page = FeedEvent.encode(List.of(new FeedEvent(position, 1, 0, name)));
+      feeding.add(host);
       return roundTrip
-          .thenReturn(new GroupResponse(Status.OK, false, page, 0, 0, null, position))
-          .concatWith(crashes.asFlux().any(host::equals).then(Mono.error(new Exception("reset"))));
+          .thenMany(Flux.range((int) request.position(), pagesPerFeed))
+          .map(position -> page(position, name))
+          .concatWith(crashes.asFlux().any(host::equals).then(Mono.error(new Exception("reset"))))
+          .doOnCancel(() -> feeding.remove(host));
     } else if (request.isStale()) {
       minIndexes.add(request.minIndex());
     }
     return roundTrip
         .thenReturn(new GroupResponse(Status.OK, false, name, indexes.get(host), 0xa, cluster))
         .flux();
+  }
+
+  private static GroupResponse page(long position, ByteString command) {
+    ByteString events = FeedEvent.encode(List.of(new FeedEvent(position, 1, 0, command)));
+    return new GroupResponse(Status.OK, false, events, 0, 0, null, position);
   }
 
   private String await(Mono<String> request) {
@@ -125,6 +134,21 @@ class NearReadsTest {
     assertThat(await(group.read("q"))).isEqualTo("c");
     time.advanceTimeBy(Duration.ofMinutes(1));
     assertThat(events).containsExactly("1c", "2b", "3c");
+  }
+
+  @Test
+  void aFeedWithoutDemandStaysWithTheMemberThatKeepsItsHistory() {
+    down.add("c");
+    var group = group("b c", true);
+    TestSubscriber<Object> paused = TestSubscriber.builder().initialRequest(0).build();
+    pagesPerFeed = 9;
+    group.applied(1).subscribe(paused);
+    time.advanceTimeBy(Duration.ofSeconds(1));
+
+    down.clear();
+    time.advanceTimeBy(Duration.ofMinutes(1));
+
+    assertThat(feeding).containsExactly("b");
   }
 
   @Test

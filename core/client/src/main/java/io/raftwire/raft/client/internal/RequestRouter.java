@@ -248,8 +248,10 @@ public final class RequestRouter implements GroupService {
     void sweep(long now) {
       Attempt running;
       boolean late;
+      boolean hasDemand;
       synchronized (this) {
         running = attempt;
+        hasDemand = demand > 0;
         late = !watching && demand > 0 && now - deadline >= 0;
       }
       if (isClosed() || late) {
@@ -258,7 +260,8 @@ public final class RequestRouter implements GroupService {
         proceed();
       } else if (running.to.isCutOffAfter(running.startedAt + pingNanos)) {
         abandon(running, "is cut off or stopping");
-      } else if (hasBetterDestination(running, now)) {
+      } else if (hasDemand && hasBetterDestination(running, now)) {
+        // Without demand no attempt would follow, so no replica would keep its log for a feed.
         abandon(running, "is not the nearest process");
       } else if (now - running.startedAt >= pingNanos) {
         running.to.ping(pingNanos);

@@ -171,10 +171,10 @@ final class FeedDrills {
     AtomicBoolean refused = new AtomicBoolean();
     for (int attempts = 3; attempts > 0 && !refused.get() && !group.up().isEmpty(); attempts--) {
       NodeInstance member = loop.pick(group.up());
-      Feeds.Source source =
+      FeedSubscribers.Source source =
           member.incarnation instanceof HostIncarnation host && loop.chance(0.5)
-              ? Feeds.Source.of(host.process, host.raft.group(group.id))
-              : Feeds.Source.of(member);
+              ? FeedSubscribers.Source.of(host.process, host.raft.group(group.id))
+              : FeedSubscribers.Source.of(member);
       await(
           member,
           "a feed from the earlier position " + checker.next(),

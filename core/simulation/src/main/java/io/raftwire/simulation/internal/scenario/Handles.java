@@ -98,10 +98,10 @@ final class Handles {
   }
 
   /** Returns a handle for a feed. Beyond the max, a new client would end another one's feeds. */
-  Optional<Feeds.Source> anySource() {
+  Optional<FeedSubscribers.Source> anySource() {
     // The only member that a client knows may be lost before it has responded.
     Caller caller = anyCaller(clients.size() < MAX_CLIENTS ? 0.1 : 0);
-    return Optional.of(Feeds.Source.of(caller.process, caller.handle));
+    return Optional.of(FeedSubscribers.Source.of(caller.process, caller.handle));
   }
 
   private Caller anyCaller() {

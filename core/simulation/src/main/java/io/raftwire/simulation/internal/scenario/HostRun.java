@@ -33,7 +33,7 @@ final class HostRun {
   private boolean removedHost;
   // The checks of deadlines and watches that follow the recovery.
   private final List<Runnable> timeChecks = new ArrayList<>();
-  private final List<Feeds> feeds = new ArrayList<>();
+  private final List<FeedSubscribers> feeds = new ArrayList<>();
 
   HostRun(HostDriver hosts) {
     this.hosts = hosts;
@@ -61,7 +61,7 @@ final class HostRun {
     serveBesideFaults();
     cluster.heal();
     updateHosts();
-    feeds.forEach(Feeds::finish);
+    feeds.forEach(FeedSubscribers::finish);
     hosts.groups.values().forEach(each -> each.workload().finishHandles());
     recover();
     timeChecks.forEach(Runnable::run);
@@ -183,7 +183,7 @@ final class HostRun {
       hosted.workload().useHandles(loop.pick(List.of(0.0, 0.3, 0.5, 0.8)));
       hosted.workload().start(cluster.settings.duration / requests, nemesis::active);
       if (index == 0 || loop.chance(0.3)) {
-        Feeds subscribers = new Feeds(hosted.group(), hosted.workload());
+        FeedSubscribers subscribers = new FeedSubscribers(hosted.group(), hosted.workload());
         subscribers.start(nemesis::active);
         feeds.add(subscribers);
       }

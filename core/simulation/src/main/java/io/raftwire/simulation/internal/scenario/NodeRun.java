@@ -58,7 +58,7 @@ final class NodeRun {
       }
       Deadlines deadlines = new Deadlines(group, workload);
       Watchers watchers = new Watchers(group);
-      Feeds feeds = new Feeds(group, workload);
+      FeedSubscribers feeds = new FeedSubscribers(group, workload);
       startFaults();
       if (builtIn) {
         feeds.start(nemesis::active);

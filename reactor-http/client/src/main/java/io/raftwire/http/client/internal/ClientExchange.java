@@ -467,6 +467,11 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
         return;
       }
     }
+    // The rest of the body must still be read.
+    if (readingPaused) {
+      readingPaused = false;
+      Objects.requireNonNull(responding).config().setAutoRead(true);
+    }
     if (leaves) {
       onFailure.run();
       if (!settings.duplex()) {
@@ -572,6 +577,10 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
         return;
       }
       synchronized (ClientExchange.this) {
+        // After the feed's last response, the connection may belong to another request.
+        if (!calls.containsKey(id)) {
+          return;
+        }
         readingPaused = demand <= 0;
       }
       open.config().setAutoRead(!readingPaused);

@@ -287,6 +287,9 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
     skips = skipped;
     appliedPosition = Positions.of(snapshotIndex);
     appliedCount = snapshotIndex;
+    // A force has replayed the log before, and Raft's counts do not include those commands.
+    sharedCommands = 0;
+    effects.resetCounts();
     storedPosition = stored;
     node.probe("STORE_WITHIN_ENTRY", stored % Positions.PER_ENTRY != 0);
     // After a crash, it is not known which of the store's further commands were rejected.

@@ -73,6 +73,12 @@ final class Effects {
     return shared;
   }
 
+  /** Lets the counts equal the indexes again, as at a start. No anchor may have an older count. */
+  void resetCounts() {
+    shared = 0;
+    sharedBeforeEntry = 0;
+  }
+
   /** Notes that the position that the applier is about to pass has taken effect. */
   synchronized void mark(long position, Instant time, long bytes) {
     long index = Positions.entryIndex(position);

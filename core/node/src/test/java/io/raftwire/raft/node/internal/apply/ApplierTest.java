@@ -202,6 +202,16 @@ class ApplierTest {
   }
 
   @Test
+  void theCountOmitsWhatAForceHasReplayed() {
+    apply("a+b+c");
+
+    applier.resumeAfter(1, 0, skips);
+    apply("d");
+
+    assertThat(applier.appliedCount()).isEqualTo(2);
+  }
+
+  @Test
   void theFeedHasWhatHasTakenEffect() {
     deadline = Optional.of(Instant.EPOCH);
     TestSubscriber<Applied<String, @Nullable String>> live = subscribe(applier.feed().live());

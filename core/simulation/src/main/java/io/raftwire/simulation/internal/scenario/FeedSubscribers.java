@@ -36,7 +36,7 @@ import reactor.core.publisher.Mono;
  * The subscribers of a group's feed. Each keeps its position, and resumes elsewhere if its feed
  * fails or its process dies. If the position is gone, it starts again with a read.
  */
-final class Feeds {
+final class FeedSubscribers {
 
   /** A member or a handle, with its process. The read returns the position of the state. */
   record Source(
@@ -69,7 +69,7 @@ final class Feeds {
   private final List<Subscriber> subscribers = new ArrayList<>();
   private boolean healed;
 
-  Feeds(Group group, Workload workload) {
+  FeedSubscribers(Group group, Workload workload) {
     this.group = group;
     this.workload = workload;
     this.cluster = group.cluster;
