@@ -238,8 +238,9 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    * <p>A member keeps the commands of its {@linkplain AbstractRaftBuilder#feedRetention retention},
    * also across restarts, but at most about 16 million. Within {@code maxLogBytes}, it also keeps
    * them for a subscriber that lags by up to twice the commands that {@link #applied()} can queue.
-   * It has none from before a snapshot that it has received. After a crash, it has none up to the
-   * last one that a {@link DurableStateMachine} had stored since its last checkpoint.
+   * It has none from before a snapshot that it has received. After a crash, or a stop that has
+   * timed out, it has none up to the last one that a {@link DurableStateMachine} had stored since
+   * its last checkpoint.
    *
    * @param fromPosition at least 1; the position of the last command that was processed, or that of
    *     {@link #readWithPosition}, plus one; or {@link SlowSubscriberException#resumePosition}

@@ -66,8 +66,13 @@ final class FeedDrills {
     }
     loop.count(Statistic.DRILL_FEED_AFTER_RESTART);
     // After a crash, a store may be ahead of what the member knows of its commands.
-    if (before.replica instanceof CheckedDurableStateMachine || loop.chance(0.4)) {
-      before.incarnation.stop(() -> {});
+    boolean durable = before.replica instanceof CheckedDurableStateMachine;
+    AtomicBoolean saved = new AtomicBoolean(!durable);
+    if (durable || loop.chance(0.4)) {
+      // So it may be after a stop, which waits for its checkpoint only for half the request timeout
+      // by a clock that may be fast.
+      long deadline = loop.now() + cluster.settings.requestTimeout * 2 / 5;
+      before.incarnation.stop(() -> saved.compareAndSet(false, loop.now() < deadline));
     } else {
       before.host.crash(loop.chance(0.5));
     }
@@ -77,7 +82,7 @@ final class FeedDrills {
       return;
     }
     NavigableSet<Long> lost = failing(after, kept, false);
-    if (lost.isEmpty()) {
+    if (lost.isEmpty() || !saved.get()) {
       return;
     }
     // A compaction shortens the feed before it shortens the log.

@@ -85,7 +85,10 @@ final class FeedSubscribers {
         () -> {
           Handles handles = workload.handles();
           if (!group.up().isEmpty()) {
-            add(handles != null && loop.chance(0.7) ? handles::anySource : this::anyMember);
+            add(
+                handles != null && loop.chance(0.7)
+                    ? () -> handles.anySource(healed)
+                    : this::anyMember);
           }
         });
   }

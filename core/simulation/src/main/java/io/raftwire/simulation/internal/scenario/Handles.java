@@ -60,6 +60,8 @@ final class Handles {
   private final List<Watcher> watchers = new ArrayList<>();
   // The latest position that each process has read, before which its stale reads must not go back.
   private final Map<SimulatedProcess, Long> seen = new HashMap<>();
+  // A client that knows all members; null until a feed needs one after the faults.
+  private @Nullable Caller informed;
   private int started;
   private boolean finished;
 
@@ -97,10 +99,13 @@ final class Handles {
     }
   }
 
-  /** Returns a handle for a feed. Beyond the max, a new client would end another one's feeds. */
-  Optional<FeedSubscribers.Source> anySource() {
-    // The only member that a client knows may be lost before it has responded.
-    Caller caller = anyCaller(clients.size() < MAX_CLIENTS ? 0.1 : 0);
+  /** Returns a handle for a feed. A new client would close another one, and so end its feeds. */
+  Optional<FeedSubscribers.Source> anySource(boolean healed) {
+    // The members that an earlier client knows may all be lost.
+    if (healed && informed == null) {
+      informed = newClient(cluster.hosts);
+    }
+    Caller caller = informed != null ? informed : anyCaller(0);
     return Optional.of(FeedSubscribers.Source.of(caller.process, caller.handle));
   }
 
