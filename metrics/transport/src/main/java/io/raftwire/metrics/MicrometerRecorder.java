@@ -44,12 +44,14 @@ import reactor.core.publisher.Mono;
  *
  * <p>A peer's meters are registered at zero when the peer is added. They stay after the transport
  * has stopped, until {@link #close}. The gauges of a removed peer go when its connections are
- * closed. Its counters go after 30 seconds, but not before a push registry has published their last
- * step, for which they wait up to 10 minutes. All callers that the application has not added share
- * the series of the peer {@code unknown}.
+ * closed. Its counters stay for ten minutes, so that each backend gets their last values.
  *
- * <p>Transports that share a registry each need their own recorder, distinguished by {@link
- * Builder#tags}.
+ * <p>Callers that the application has not added share the series of the peer {@code unknown}. A
+ * joining member gets its snapshot from such a caller, so the sender of a snapshot gets series of
+ * its own, as long as fewer than eight peers have them.
+ *
+ * <p>Each transport needs its own recorder. Recorders may share a registry, and a meter with the
+ * same tags then has their sum. A client needs no {@linkplain Builder#tags tags} beside a member.
  */
 public final class MicrometerRecorder implements TransportRecorder, AutoCloseable {
 
@@ -58,6 +60,9 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
 
   // Limits the work that remote clients can cause, since a host's gauges visit all its groups.
   private static final Duration REPORT_LIFETIME = Duration.ofMillis(250);
+
+  // Any admitted client can send snapshots under invented ids. A cluster has fewer peers than this.
+  private static final int MAX_PEERS_WITH_CALLERS = 8;
 
   private final SharedMeters registry;
   private final Set<MeterNames> names;
@@ -129,7 +134,12 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
           snapshots.dispose();
           stopped.add(meters);
         };
-    Lifecycle lifecycle = new Lifecycle(() -> publish(peer, meters), () -> retire(meters), closed);
+    Lifecycle lifecycle =
+        new Lifecycle(
+            () -> publish(peer, meters),
+            () -> publishCaller(peer, meters),
+            () -> retire(meters),
+            closed);
     return recorder(local, peer.toString(), meters, link, lifecycle);
   }
 
@@ -148,6 +158,12 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
     meters.publish();
   }
 
+  private void publishCaller(MemberId peer, MeterSet meters) {
+    if (peers.size() < MAX_PEERS_WITH_CALLERS && peers.putIfAbsent(peer, meters) == null) {
+      meters.publish();
+    }
+  }
+
   @Override
   public PeerRecorder unknownPeers(MemberId local) {
     // A client has the ID 0, and must not displace a member that shares its registry.
@@ -162,7 +178,7 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
       member = local;
       reports.show(local);
     }
-    Lifecycle none = new Lifecycle(() -> {}, () -> {}, () -> {});
+    Lifecycle none = new Lifecycle(() -> {}, () -> {}, () -> {}, () -> {});
     return recorder(local, UNKNOWN, unknown(local), link(local, UNKNOWN, way -> false), none);
   }
 
@@ -258,8 +274,9 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
   }
 
   /**
-   * Removes all meters of this recorder at once. Call it after the transport has stopped. A push
-   * registry loses the last step of these meters unless it is closed first. Idempotent.
+   * Removes all meters of this recorder at once, except those that another one shares. Call it
+   * after the transport has stopped. A push registry loses the last step of these meters unless it
+   * is closed first. Idempotent.
    */
   @Override
   public void close() {
@@ -293,7 +310,8 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
 
     /**
      * Sets tags to add to every meter, such as the member name when several members share a
-     * registry. Default: none.
+     * registry. Give all recorders of a registry the same keys, because the Prometheus registry of
+     * Micrometer 1.15 ignores a meter whose keys differ from those of its namesakes. Default: none.
      */
     public Builder tags(Iterable<Tag> tags) {
       this.tags = Tags.of(tags);

@@ -40,18 +40,10 @@ public enum RaftwireMeter implements DocumentedMeter {
       "Messages written to the socket, or posted successfully",
       LOCAL_ID,
       PEER,
-      CHANNEL,
       CLASS),
   /** Bytes of messages sent. */
   SENT_BYTES(
-      "raftwire.sent.bytes",
-      COUNTER,
-      "bytes",
-      "Size of the messages sent",
-      LOCAL_ID,
-      PEER,
-      CHANNEL,
-      CLASS),
+      "raftwire.sent.bytes", COUNTER, "bytes", "Size of the messages sent", LOCAL_ID, PEER, CLASS),
   /** Wire bytes sent. */
   SENT_WIRE_BYTES(
       "raftwire.sent.wire.bytes",
@@ -69,7 +61,6 @@ public enum RaftwireMeter implements DocumentedMeter {
       "Messages received, excluding link heartbeats",
       LOCAL_ID,
       PEER,
-      CHANNEL,
       CLASS),
   /** Bytes of messages received. */
   RECEIVED_BYTES(
@@ -79,7 +70,6 @@ public enum RaftwireMeter implements DocumentedMeter {
       "Size of the messages received",
       LOCAL_ID,
       PEER,
-      CHANNEL,
       CLASS),
   /** Wire bytes received. */
   RECEIVED_WIRE_BYTES(
@@ -125,7 +115,6 @@ public enum RaftwireMeter implements DocumentedMeter {
       "Outbound and inbound messages dropped by the transport",
       LOCAL_ID,
       PEER,
-      CLASS,
       REASON),
   /** Bytes of messages dropped. */
   DROPPED_BYTES(
@@ -265,7 +254,6 @@ public enum RaftwireMeter implements DocumentedMeter {
       "Failed snapshot transfers, by reason",
       LOCAL_ID,
       PEER,
-      DIRECTION,
       REASON),
   /** Round-trip time. */
   PROBE_ROUND_TRIP(

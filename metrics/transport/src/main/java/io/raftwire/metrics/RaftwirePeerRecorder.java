@@ -27,13 +27,13 @@ import reactor.core.publisher.Mono;
 
 /**
  * Records one peer in the {@link MeterNames#RAFTWIRE} naming scheme, and passes the events that
- * etcd also has meters for to the recorder of that scheme. {@link ZeroSeries} lists the counters
- * that start at zero.
+ * etcd also has meters for to the recorder of that scheme. {@link ZeroSeries} declares the counters
+ * at zero.
  */
 final class RaftwirePeerRecorder implements PeerRecorder {
 
-  /** What the recorder does when the application adds or removes the peer, and when it closes. */
-  record Lifecycle(Runnable added, Runnable removed, Runnable closed) {}
+  /** The events that decide whether the peer has series of its own. */
+  record Lifecycle(Runnable added, Runnable sendsSnapshot, Runnable removed, Runnable closed) {}
 
   private final MeterSet meters;
   private final PeerRecorder etcd;
@@ -47,7 +47,6 @@ final class RaftwirePeerRecorder implements PeerRecorder {
   private final Map<List<?>, Integer> streams = new HashMap<>();
   // Guarded by this.
   private boolean active;
-  private volatile boolean hasPipeline;
   private volatile @Nullable Supplier<PeerUrls> urls;
 
   RaftwirePeerRecorder(
@@ -106,8 +105,8 @@ final class RaftwirePeerRecorder implements PeerRecorder {
       PeerChannel channel, MessageClass messageClass, long messages, long messageBytes) {
     etcd.sent(channel, messageClass, messages, messageBytes);
     link.traffic(Direction.SEND).messages(messageClass, messageBytes);
-    count(RaftwireMeter.SENT_MESSAGES, messages, channel.label(), messageClass.label());
-    count(RaftwireMeter.SENT_BYTES, messageBytes, channel.label(), messageClass.label());
+    count(RaftwireMeter.SENT_MESSAGES, messages, ZeroSeries.label(messageClass));
+    count(RaftwireMeter.SENT_BYTES, messageBytes, ZeroSeries.label(messageClass));
   }
 
   @Override
@@ -115,8 +114,8 @@ final class RaftwirePeerRecorder implements PeerRecorder {
       PeerChannel channel, MessageClass messageClass, long messages, long messageBytes) {
     etcd.received(channel, messageClass, messages, messageBytes);
     link.traffic(Direction.RECEIVE).messages(messageClass, messageBytes);
-    count(RaftwireMeter.RECEIVED_MESSAGES, messages, channel.label(), messageClass.label());
-    count(RaftwireMeter.RECEIVED_BYTES, messageBytes, channel.label(), messageClass.label());
+    count(RaftwireMeter.RECEIVED_MESSAGES, messages, ZeroSeries.label(messageClass));
+    count(RaftwireMeter.RECEIVED_BYTES, messageBytes, ZeroSeries.label(messageClass));
   }
 
   @Override
@@ -158,7 +157,7 @@ final class RaftwirePeerRecorder implements PeerRecorder {
       long messages,
       long bytes) {
     link.dropped(reason, messages);
-    count(RaftwireMeter.DROPPED_MESSAGES, messages, messageClass.label(), reason.label());
+    count(RaftwireMeter.DROPPED_MESSAGES, messages, reason.label());
     count(RaftwireMeter.DROPPED_BYTES, bytes, reason.label());
   }
 
@@ -170,25 +169,18 @@ final class RaftwirePeerRecorder implements PeerRecorder {
 
   // ---- links -----------------------------------------------------------------------------------
 
-  /**
-   * Lanes are reported first. A remote has only a pipeline, a host only streams, and a peer reports
-   * its pipeline before its streams.
-   */
+  /** Lanes are reported first. A remote has only a pipeline, and a host only streams. */
   @Override
   public void lane(PeerChannel channel, Lane lane) {
     etcd.lane(channel, lane);
     link.lane(channel, lane);
     meters.gauge(RaftwireMeter.QUEUE_MESSAGES, lane::messages, channel.label());
     meters.gauge(RaftwireMeter.QUEUE_BYTES, lane::bytes, channel.label());
+    ZeroSeries.ofPeer(meters);
     ZeroSeries.ofLane(meters, channel);
-    if (channel == PeerChannel.PIPELINE) {
-      hasPipeline = true;
-    } else {
+    if (channel != PeerChannel.PIPELINE) {
       meters.gaugeValue(RaftwireMeter.PEER_ACTIVE);
       meters.gauge(RaftwireMeter.PEER_PARTITIONED, () -> link.isPartitioned() ? 1 : 0);
-    }
-    if (!hasPipeline) {
-      ZeroSeries.ofHost(meters);
     }
   }
 
@@ -250,6 +242,9 @@ final class RaftwirePeerRecorder implements PeerRecorder {
 
   @Override
   public void snapshotStarted(Direction direction, long size) {
+    if (direction == Direction.RECEIVE) {
+      lifecycle.sendsSnapshot.run();
+    }
     etcd.snapshotStarted(direction, size);
     link.traffic(direction).snapshotStarted(size);
     meters.gaugeValue(RaftwireMeter.SNAPSHOT_INFLIGHT, direction.label()).incrementAndGet();
@@ -272,7 +267,7 @@ final class RaftwirePeerRecorder implements PeerRecorder {
     if (failure == null) {
       meters.timer(RaftwireMeter.SNAPSHOT_DURATION, direction.label()).record(duration);
     } else {
-      count(RaftwireMeter.SNAPSHOT_FAILURES, 1, direction.label(), failure.label());
+      count(RaftwireMeter.SNAPSHOT_FAILURES, 1, failure.label());
     }
   }
 

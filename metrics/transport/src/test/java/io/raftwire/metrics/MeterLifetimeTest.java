@@ -20,6 +20,9 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
+import io.raftwire.PeerChannel;
+import io.raftwire.PeerRecorder;
+import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
 import io.raftwire.SendOutcome;
@@ -31,6 +34,7 @@ import io.raftwire.raftpb.MessageType;
 import io.raftwire.testkit.Ports;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -38,6 +42,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.netty.http.client.HttpClient;
 
@@ -67,7 +73,7 @@ class MeterLifetimeTest {
   }
 
   @Test
-  void aPeerHasAbout260SeriesAndItsFirstDropsHaveAZero() {
+  void aPeerHasAbout190SeriesAndItsFirstDropsHaveAZero() {
     PrometheusMeterRegistry prometheus = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     RaftTransport one = start(ONE, recorder(prometheus));
     start(TWO, recorder(registry)).addPeer(ONE, urls.get(0));
@@ -80,9 +86,8 @@ class MeterLifetimeTest {
 
     System.out.println(before.size() + " series for a peer");
     assertThat(before)
-        .hasSizeBetween(250, 265)
-        .contains(
-            "raftwire_dropped_messages_total{class=\"append\",local=\"1\",peer=\"2\",reason=\"full\"} 0.0");
+        .hasSizeBetween(180, 192)
+        .contains("raftwire_dropped_messages_total{local=\"1\",peer=\"2\",reason=\"full\"} 0.0");
     assertThat(sum(prometheus, "raftwire.dropped.messages")).isOne();
   }
 
@@ -105,7 +110,7 @@ class MeterLifetimeTest {
 
   @Test
   @Tag("long")
-  void theCountersOfARemovedPeerGoAfterTheirLastStep() throws InterruptedException {
+  void theCountersOfARemovedPeerStayForTenMinutes() throws InterruptedException {
     PushRegistry push = new PushRegistry();
     push.config().commonTags("application", "test");
     MeterRegistry both = new CompositeMeterRegistry(clock).add(registry).add(push);
@@ -113,14 +118,13 @@ class MeterLifetimeTest {
 
     one.removePeer(TWO);
     eventually(() -> assertThat(both.find("raftwire.peer.active").meters()).isEmpty());
-    for (int seconds : List.of(40, 20)) {
-      clock.addSeconds(seconds);
-      // The recorder looks at the step once a second. A delay here cannot fail the test.
-      Thread.sleep(1_500);
-      assertThat(ofTwo(push)).isNotEmpty();
-    }
+    clock.addSeconds(60);
     push.publish();
     assertThat(push.sentBytes).isEqualTo(100.0 * APPEND.getSerializedSize());
+    clock.addSeconds(539);
+    // The recorder looks at the clock once a second. A delay here cannot fail the test.
+    Thread.sleep(1_500);
+    assertThat(sum(registry, SENT, "peer", "2")).isEqualTo(push.sentBytes);
 
     eventually(
         () -> {
@@ -138,7 +142,7 @@ class MeterLifetimeTest {
     eventually(() -> assertThat(registry.find("raftwire.peer.active").meters()).isEmpty());
     assertThat(sum(registry, SENT)).isEqualTo(APPEND.getSerializedSize());
 
-    clock.addSeconds(30);
+    clock.addSeconds(600);
     eventually(() -> assertThat(ofTwo(registry)).isEmpty());
     // The former peer's requests have made it a remote.
     eventually(() -> assertThat(one.offer(APPEND)).isEqualTo(SendOutcome.QUEUED));
@@ -161,10 +165,83 @@ class MeterLifetimeTest {
 
     one.addPeer(TWO, urls.get(1));
     assertThat(registry.get("raftwire.queue.bytes").tag("peer", "2").gauges()).hasSize(3);
-    assertThat(registry.get(SENT).tags("peer", "2", "channel", "pipeline").counters()).hasSize(8);
+    assertThat(registry.get(SENT).tags("peer", "2").counters()).hasSize(9);
     assertThat(one.offer(APPEND)).isEqualTo(SendOutcome.QUEUED);
     eventually(() -> assertThat(sum(registry, SENT, "peer", "2")).isEqualTo(size));
     assertThat(sum(registry, SENT, "peer", "unknown")).isEqualTo(size);
+  }
+
+  @Test
+  void aJoiningMemberCountsItsSnapshotUnderTheSender() {
+    RaftTransport joiner = start(ONE, recorder(registry));
+    joiner.inbound().subscribe();
+    RaftTransport leader = start(TWO, recorder(new SimpleMeterRegistry()));
+    leader.addRemote(ONE, urls.get(0));
+    byte[] state = new byte[1_000_000];
+    new Random(1).nextBytes(state);
+    Message.Builder snapshot =
+        Message.newBuilder().setType(MessageType.MsgSnap).setFrom(2).setTo(1);
+    snapshot.getSnapshotBuilder().setData(ByteString.copyFrom(state));
+    snapshot.getSnapshotBuilder().getMetadataBuilder().setIndex(5).setTerm(1);
+
+    leader.sendSnapshot(snapshot.build()).block(WAIT);
+
+    String wire = "raftwire.received.wire.bytes";
+    assertThat(sum(registry, "raftwire.snapshot.bytes", "peer", "2")).isGreaterThan(state.length);
+    eventually(() -> assertThat(sum(registry, wire, "peer", "2")).isGreaterThan(990_000));
+    assertThat(registry.find("raftwire.peer.active").meters()).isEmpty();
+    joiner.addPeer(TWO, urls.get(1));
+    assertThat(sum(registry, wire, "peer", "2")).isGreaterThan(990_000);
+    assertThat(sum(registry, wire, "peer", "unknown")).isLessThan(10_000);
+  }
+
+  @Test
+  void snapshotsUnderInventedIdsCreateABoundedNumberOfSeries() {
+    MicrometerRecorder recorder = recorder(registry);
+    for (int id = 100; id < 200; id++) {
+      recorder.caller(ONE, MemberId.of(id)).snapshotStarted(Direction.RECEIVE, 1);
+    }
+
+    assertThat(registry.get("raftwire.snapshot.inflight").gauges())
+        .filteredOn(gauge -> !"unknown".equals(gauge.getId().getTag("peer")))
+        .hasSize(8);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aClientBesideAMemberLeavesItsMetersTrue(boolean clientFirst) {
+    PrometheusMeterRegistry prometheus = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    List<MicrometerRecorder> both = List.of(recorder(prometheus), recorder(prometheus));
+    MicrometerRecorder client = clientFirst ? both.getFirst() : both.getLast();
+    MicrometerRecorder member = clientFirst ? both.getLast() : both.getFirst();
+    client.unknownPeers(MemberId.of(0)).transferred(PeerChannel.CLIENT, Direction.SEND, 7);
+    start(ONE, member);
+    RaftTransport two = start(TWO, recorder(registry));
+    two.addRemote(ONE, urls.get(0));
+
+    two.offer(APPEND.toBuilder().setFrom(2).setTo(1).build());
+
+    eventually(() -> assertThat(prometheus.scrape()).contains("raftwire_inbound_stalled 1.0"));
+    assertThat(sum(prometheus, "raftwire.sent.wire.bytes", "local", "0")).isEqualTo(7);
+    client.close();
+    member.certificateReloadFailed();
+    assertThat(prometheus.scrape())
+        .contains("raftwire_inbound_stalled 1.0", "reloads_total{outcome=\"failure\"} 1.0")
+        .doesNotContain("local=\"0\"");
+    member.close();
+    assertThat(prometheus.getMeters()).isEmpty();
+  }
+
+  @Test
+  void aClientGoesOnCountingAfterAnotherHasClosed() {
+    MicrometerRecorder first = recorder(registry);
+    first.unknownPeers(MemberId.of(0)).transferred(PeerChannel.CLIENT, Direction.SEND, 7);
+    PeerRecorder second = recorder(registry).unknownPeers(MemberId.of(0));
+
+    first.close();
+    second.transferred(PeerChannel.CLIENT, Direction.SEND, 3);
+
+    assertThat(sum(registry, "raftwire.sent.wire.bytes")).isEqualTo(10);
   }
 
   @Test
@@ -187,7 +264,7 @@ class MeterLifetimeTest {
 
     start(TWO, recorder);
     assertThat(registry.find("raftwire.peer.active").meters()).isEmpty();
-    clock.addSeconds(30);
+    clock.addSeconds(600);
     eventually(
         () ->
             assertThat(registry.getMeters()).noneMatch(m -> "1".equals(m.getId().getTag("local"))));

@@ -167,18 +167,21 @@ class MicrometerRecorderTest {
   }
 
   @Test
-  void everyClassAndReasonHasItsOwnMeter() {
+  void everyClassAndReasonHasAZero() {
     PeerRecorder peer = MicrometerRecorder.builder(registry).build().peer(LOCAL, PEER);
-    int messages = 0;
+    Traffic.reportLanes(peer);
+    Set<Meter.Id> declared = ids();
     for (MessageClass messageClass : MessageClass.values()) {
-      for (DropReason reason : DropReason.values()) {
-        peer.dropped(PeerChannel.MESSAGE, messageClass, reason, ++messages, 0);
-        String[] tags = {
-          "peer", PEER.toString(), "class", messageClass.label(), "reason", reason.label()
-        };
-        assertThat(counter("raftwire.dropped.messages", tags)).isEqualTo(messages);
-      }
+      peer.sent(PeerChannel.MESSAGE, messageClass, 1, 1);
+      peer.received(PeerChannel.PIPELINE, messageClass, 1, 1);
     }
+    int messages = 0;
+    for (DropReason reason : DropReason.values()) {
+      peer.dropped(PeerChannel.MESSAGE, MessageClass.APPEND, reason, ++messages, 0);
+      String[] tags = {"peer", PEER.toString(), "reason", reason.label()};
+      assertThat(counter("raftwire.dropped.messages", tags)).isEqualTo(messages);
+    }
+    assertThat(ids()).isEqualTo(declared);
   }
 
   @Test
@@ -254,7 +257,7 @@ class MicrometerRecorderTest {
     assertThat(ids()).hasSizeGreaterThan(before.size());
 
     remove(peer);
-    clock.addSeconds(30);
+    clock.addSeconds(600);
     Readings.eventually(() -> assertThat(ids()).isEqualTo(before));
     Traffic.reportAllEvents(peer);
     Traffic.reportLanes(peer);

@@ -118,10 +118,10 @@ class TrueTransportMetersTest {
     eventually(
         () -> {
           assertThat(received).isEqualTo(appends);
-          one.of("raftwire.sent.bytes", "channel", "msgapp").isEqualTo(size(appends));
+          one.of("raftwire.sent.bytes", "class", "append").isEqualTo(size(appends));
           one.of("etcd_network_peer_sent_bytes_total", "To", "2").isEqualTo(size(appends));
           two.of("raftwire.received.messages").isEqualTo(10);
-          two.of("raftwire.received.bytes", "channel", "msgapp").isEqualTo(size(appends));
+          two.of("raftwire.received.bytes", "class", "append").isEqualTo(size(appends));
           two.of("etcd_network_peer_received_bytes_total", "From", "1").isEqualTo(size(appends));
           two.of("raftwire.inbound.stalled").isZero();
           two.of("raftwire.inbound.stalls").isOne();
@@ -250,13 +250,14 @@ class TrueTransportMetersTest {
     sender.sendSnapshot(snapshot.build()).block(WAIT);
 
     assertTransfers(0, 0, size);
-    one.of("raftwire.sent.bytes", "channel", "snapshot").isEqualTo(size);
-    two.of("raftwire.received.bytes", "channel", "snapshot").isEqualTo(size);
+    one.of("raftwire.sent.bytes", "class", "snapshot").isEqualTo(size);
+    two.of("raftwire.received.bytes", "class", "snapshot").isEqualTo(size);
     receiver.stop().block(WAIT);
     for (int n = 0; n < 3; n++) {
       sender.sendSnapshot(snapshot.build()).onErrorComplete().block(WAIT);
     }
-    one.of("raftwire.snapshot.failures", "direction", "send").isEqualTo(3);
+    one.of("raftwire.snapshot.failures").isEqualTo(3);
+    one.of("raftwire.send.failures", "channel", "snapshot").isEqualTo(3);
   }
 
   @Test
@@ -292,7 +293,8 @@ class TrueTransportMetersTest {
     own.of(etcd + "_total_duration_seconds").isOne();
     own.of(etcd + "_failures").isEqualTo(failures);
     if (failures > 0) {
-      own.of("raftwire.snapshot.failures", "direction", direction).isEqualTo(failures);
+      own.of("raftwire.snapshot.failures").isEqualTo(failures);
+      own.of("raftwire." + direction + ".failures", "channel", "snapshot").isEqualTo(failures);
     }
   }
 
@@ -324,7 +326,7 @@ class TrueTransportMetersTest {
     release.tryEmitEmpty();
     eventually(
         () -> {
-          one.of("raftwire.dropped.messages", "class", "append").isEqualTo(10);
+          one.of("raftwire.dropped.messages", "reason", "post-failed").isEqualTo(10);
           one.of("raftwire.dropped.bytes").isEqualTo(size(appends));
           one.of("raftwire.send.failures").isEqualTo(posts.get());
           one.of("etcd_network_peer_sent_failures_total").isEqualTo(posts.get());

@@ -88,7 +88,7 @@ public final class RaftNodeMetrics implements NodeRecorder {
     this.common = new ReplicaHealth.Common(registry.config().clock(), meters, this::replica);
     this.health = new ReplicaHealth(common);
     // A node whose Raft thread stands still records that itself.
-    this.members = new MemberGauges(registry, () -> false);
+    this.members = new MemberGauges(registry, Tags.empty(), () -> false);
     this.reports = Reports.of(registry);
     reports.detail(
         "condition",

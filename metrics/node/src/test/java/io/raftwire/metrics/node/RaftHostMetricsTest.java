@@ -269,7 +269,7 @@ class RaftHostMetricsTest {
         .as("only the counters, for their last step")
         .hasSize(4)
         .allMatch(line -> line.contains("_total{"));
-    clock.addSeconds(30);
+    clock.addSeconds(600);
     Readings.eventually(() -> assertThat(series()).isEqualTo(before));
 
     host.group(SELECTED);

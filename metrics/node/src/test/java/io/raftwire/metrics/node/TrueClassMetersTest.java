@@ -243,10 +243,10 @@ class TrueClassMetersTest {
   private void assertMeters() {
     eventually(
         () -> {
-          assertThat(one.series("raftwire.sent.messages")).isEqualTo(messages);
-          assertThat(one.series("raftwire.sent.bytes")).isEqualTo(bytes);
-          assertThat(two.series("raftwire.received.messages")).isEqualTo(messages);
-          assertThat(two.series("raftwire.received.bytes")).isEqualTo(bytes);
+          assertThat(one.series("raftwire.sent.messages")).isEqualTo(byClass(messages));
+          assertThat(one.series("raftwire.sent.bytes")).isEqualTo(byClass(bytes));
+          assertThat(two.series("raftwire.received.messages")).isEqualTo(byClass(messages));
+          assertThat(two.series("raftwire.received.bytes")).isEqualTo(byClass(bytes));
         });
     if (!bytes.isEmpty()) {
       one.meters.of("etcd_network_peer_sent_bytes_total", "To", "2").isEqualTo(sum(bytes));
@@ -254,6 +254,11 @@ class TrueClassMetersTest {
     }
     assertThat(one.series("raftwire.received.bytes")).isEmpty();
     assertThat(two.series("raftwire.sent.bytes")).isEmpty();
+  }
+
+  private static Map<String, Double> byClass(Map<String, Double> byChannelAndClass) {
+    return byChannelAndClass.entrySet().stream()
+        .collect(toMap(one -> one.getKey().split(" ", 2)[1], Map.Entry::getValue, Double::sum));
   }
 
   private static double sum(Map<String, Double> series) {
@@ -373,11 +378,7 @@ class TrueClassMetersTest {
     Map<String, Double> series(String name) {
       return meters.registry.find(name).counters().stream()
           .filter(counter -> counter.count() > 0)
-          .collect(toMap(counter -> key(counter.getId()), Counter::count));
-    }
-
-    private static String key(Meter.Id id) {
-      return id.getTag("channel") + " " + id.getTag("class");
+          .collect(toMap(counter -> counter.getId().getTag("class"), Counter::count));
     }
 
     @Override

@@ -4,6 +4,7 @@ package io.raftwire.metrics.driver;
 
 import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.raftwire.MemberId;
 import io.raftwire.metrics.MemberMeter;
@@ -42,8 +43,9 @@ import org.jspecify.annotations.Nullable;
  * terminated, and while the algorithm's thread stands still, they show a member that is not ready
  * and knows no leader.
  *
- * <p>A registry holds the meters of one driver. Pass the same instance to a driver that replaces a
- * stopped one, or {@link #close} it first. Thread-safe.
+ * <p>Drivers that share a registry need {@linkplain #RaftDriverMetrics(MeterRegistry, Iterable)
+ * tags}. Pass the same instance to a driver that replaces a stopped one, or {@link #close} it
+ * first. Thread-safe.
  */
 public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
 
@@ -62,9 +64,19 @@ public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
 
   /** Registers the driver's meters in the given registry. */
   public RaftDriverMetrics(MeterRegistry registry) {
+    this(registry, Tags.empty());
+  }
+
+  /**
+   * Registers the meters of one of several drivers in the given registry.
+   *
+   * @param tags added to every meter. Give the same ones to the recorder of the driver's transport,
+   *     and the same keys to all drivers.
+   */
+  public RaftDriverMetrics(MeterRegistry registry, Iterable<Tag> tags) {
     clock = registry.config().clock();
-    meters = new MeterSet(new SharedMeters(registry), Tags.empty(), Map.of());
-    gauges = new MemberGauges(registry, this::isExpired);
+    meters = new MeterSet(new SharedMeters(registry), Tags.of(tags), Map.of());
+    gauges = new MemberGauges(registry, Tags.of(tags), this::isExpired);
     reports = Reports.of(registry);
     unreadySince = clock.monotonicTime();
     reports.detail("condition", this::describeCondition);

@@ -211,8 +211,8 @@ public final class MeterSet implements AutoCloseable {
   }
 
   /**
-   * Removes the gauges at once. The counters and timers stay until each backend has had the time to
-   * get their last values. Idempotent.
+   * Removes the gauges at once. The counters and timers stay for ten minutes, so that each backend
+   * gets their last values. Idempotent.
    */
   public synchronized void retire() {
     for (Gauge gauge : gauges.values()) {
@@ -224,7 +224,7 @@ public final class MeterSet implements AutoCloseable {
     }
     unpublish();
     if (!acquired.isEmpty()) {
-      registry.releaseAfterLastStep(List.copyOf(acquired));
+      registry.releaseLater(List.copyOf(acquired));
       acquired.clear();
     }
   }

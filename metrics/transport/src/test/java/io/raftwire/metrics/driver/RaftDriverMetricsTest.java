@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleConfig;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -310,6 +311,26 @@ class RaftDriverMetricsTest {
     propose(one, 5, 100);
 
     assertThat(four.status().applied()).isEqualTo(10);
+  }
+
+  @Test
+  void driversThatShareARegistryAreDistinguishedByTags() {
+    MeterRegistry shared = new SimpleMeterRegistry(SimpleConfig.DEFAULT, clock);
+    RaftDriverMetrics ofFour = new RaftDriverMetrics(shared, Tags.of("cluster", "a"));
+    RaftDriverMetrics ofFive = new RaftDriverMetrics(shared, Tags.of("cluster", "b"));
+    Member four = new Member(4, recorder -> ofFour);
+    Member five = new Member(5, recorder -> ofFive);
+    PeerUrls url = PeerUrls.of("http://four:2380");
+    one.raft.proposeConfChange(ClusterChanges.addVoter(four.id, url)).subscribe();
+    propose(one, 5, 100);
+
+    assertThat(five.status().applied()).isZero();
+    assertThat(shared.get(MemberMeter.APPLIED.getName()).functionCounters())
+        .map(counter -> counter.getId().getTag("cluster") + " " + counter.count())
+        .containsExactlyInAnyOrder("a 10.0", "b 0.0");
+    ofFive.close();
+    assertThat(shared.getMeters()).allMatch(meter -> "a".equals(meter.getId().getTag("cluster")));
+    assertThat(shared.get(MemberMeter.READY.getName()).gauge().value()).isOne();
   }
 
   private void isolate(long id) {

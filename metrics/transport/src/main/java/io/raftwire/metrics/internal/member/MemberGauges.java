@@ -39,6 +39,7 @@ public final class MemberGauges implements AutoCloseable {
   public record Member(boolean voter, OptionalLong lag, Optional<Duration> lastContact) {}
 
   private final SharedMeters registry;
+  private final Tags tags;
   private final Clock clock;
   private final BooleanSupplier expired;
   private final Reports reports;
@@ -55,12 +56,13 @@ public final class MemberGauges implements AutoCloseable {
    *
    * @param expired whether the last state is too old to name a leader; called on any thread
    */
-  public MemberGauges(MeterRegistry registry, BooleanSupplier expired) {
+  public MemberGauges(MeterRegistry registry, Tags tags, BooleanSupplier expired) {
+    this.tags = tags;
     this.expired = expired;
     this.registry = new SharedMeters(registry);
     this.clock = registry.config().clock();
     this.reports = Reports.of(registry);
-    this.own = new MeterSet(this.registry, Tags.empty(), Map.of());
+    this.own = new MeterSet(this.registry, tags, Map.of());
     own.gauge(MemberMeter.HAS_LEADER, () -> leader() == null ? 0 : 1);
     own.gauge(MemberMeter.IS_LEADER, () -> state.leads() && leader() != null ? 1 : 0);
     own.gauge(MemberMeter.COMMITTED, () -> state.committed());
@@ -124,7 +126,7 @@ public final class MemberGauges implements AutoCloseable {
   private MeterSet register(MemberId self, MemberId id) {
     Map<KeyName, String> ends =
         Map.of(RaftwireTag.LOCAL_ID, self.toString(), RaftwireTag.PEER, id.toString());
-    MeterSet meters = new MeterSet(registry, Tags.empty(), ends);
+    MeterSet meters = new MeterSet(registry, tags, ends);
     meters.gauge(MemberMeter.LEADER, () -> id.equals(leader()) ? 1 : 0);
     return meters;
   }

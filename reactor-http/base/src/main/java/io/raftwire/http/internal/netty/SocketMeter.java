@@ -58,6 +58,11 @@ public final class SocketMeter extends ChannelDuplexHandler {
     meter.paused = false;
   }
 
+  /** Counts the rest of the current request for another peer. */
+  public static void reassign(Channel connection, PeerRecorder recorder) {
+    of(connection, recorder).recorder = recorder;
+  }
+
   /**
    * Counts nothing until the next {@link #assign}. The handler stays, because it would otherwise
    * miss the read that brings the head of that request.

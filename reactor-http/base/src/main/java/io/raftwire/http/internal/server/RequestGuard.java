@@ -218,7 +218,10 @@ public final class RequestGuard {
     }
     callers.learnRemote(from, PeerHeaders.peerUrls(headers));
     KnownCaller member = callers.member(from);
-    return new Caller(from, member, member == null ? callers.unknownPeers() : member.recorder());
+    PeerRecorder recorder = member == null ? callers.unknownPeers() : member.recorder();
+    // This request may be the one that has made its sender known.
+    SocketMeter.reassign(AcceptedConnection.channel(request), recorder);
+    return new Caller(from, member, recorder);
   }
 
   private void checkVersion(HttpHeaders headers, @Nullable MemberId from) {
