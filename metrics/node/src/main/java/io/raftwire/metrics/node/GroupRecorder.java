@@ -55,6 +55,7 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
 
   // Written by one thread at a time.
   private boolean hasStatus;
+  private boolean wasReady;
   private volatile long commitIndex;
   private volatile long appliedIndex;
   private volatile long leaderlessSinceNanos;
@@ -147,8 +148,8 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
     if (!isLeader()) {
       lags = NO_LAGS;
     }
-    // The first status is the baseline, so that a recovered log does not count as throughput.
-    if (hasStatus) {
+    // What a replica replays or receives to catch up after its start is not throughput.
+    if (wasReady) {
       addProgress(host.committed(), now.commitIndex() - commitIndex);
       addProgress(host.applied(), now.appliedIndex() - appliedIndex);
     }
@@ -159,6 +160,7 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
       meters.gauge(HostMeter.GROUP_APPLIED_INDEX, () -> appliedIndex);
     }
     hasStatus = true;
+    wasReady |= now.ready();
     if (hasLeader() && now.leader().isEmpty()) {
       leaderlessSinceNanos = host.clock().monotonicTime();
     }

@@ -162,6 +162,18 @@ class RaftHostMetricsTest {
   }
 
   @Test
+  void theLogThatAReplicaReplaysOrGetsAsASnapshotIsNoThroughput() {
+    NodeRecorder moved = host.group(1);
+    moved.status(follower(Optional.empty()));
+    moved.status(leader(50_000_000, 50_000_000));
+    moved.status(leader(50_000_003, 50_000_002));
+
+    assertThat(registry.scrape())
+        .contains(
+            "etcd_server_proposals_committed_total 3.0", "etcd_server_proposals_applied_total 2.0");
+  }
+
+  @Test
   void theIndexesThatARestoredGroupHasSkippedAreNoThroughput() {
     long restored = 5L << 32;
     NodeRecorder joiner = host.group(1);
