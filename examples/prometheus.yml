@@ -5,7 +5,7 @@
 #
 #   prometheus --config.file=examples/prometheus.yml --storage.tsdb.path=target/prometheus
 global:
-  # Grafana assumes 15s or less. With Prometheus's default of 1m, all rate panels are empty.
+  # The panels and alerts also work with the default of 1m, but the first lines take longer to appear.
   scrape_interval: 5s
   evaluation_interval: 5s
 

@@ -4,12 +4,20 @@
 # Prometheus alert rules for the meters of MeterNames.RAFTWIRE, MemberMeter, NodeMeter and HostMeter.
 # The annotation "runbook" is a path in Raftwire's repository.
 # A summary names both ends of a link by id. The label "instance" has the address of the member "local".
+#
+# The rules work with scrapes or pushes at any interval of up to a minute, so a window is at least 2m.
+# A rate stays above 0 for one window after its cause has stopped. With a window of 3m and "for: 5m",
+# a single burst raises no alert, and neither does a restart that takes less than two minutes.
 groups:
   - name: raftwire
     rules:
+      # OTLP does not mark the end of a series, so a removed peer's last value would hold for 5 minutes.
+      # A member that does not vote may have been removed. If it is a learner, the voters report the link.
       - alert: RaftwirePeerInactive
-        expr: raftwire_peer_active == 0
-        for: 15s
+        expr: |
+          raftwire_peer_active == 0 and present_over_time(raftwire_peer_active[2m])
+          unless on (job, instance) (raftwire_member_local unless on (job, instance) raftwire_member_local * raftwire_member_voter == 1)
+        for: 3m
         labels:
           severity: warning
         annotations:
@@ -25,20 +33,19 @@ groups:
           summary: "The {{ $labels.channel }} stream ({{ $labels.direction }}) between {{ $labels.local }} and {{ $labels.peer }} keeps reconnecting"
           description: "{{ $value | humanize }} reconnects in 5 minutes. For the cause, see raftwire_closed_streams_total by reason."
           runbook: "core/node/OPERATIONS.md#raftwirepeerflapping"
-      # Only for drops that continue. A single burst, as at a peer's restart, shows only in the dashboard.
       - alert: RaftwireMessagesDropped
-        expr: sum by (job, instance, local, peer, class, reason) (rate(raftwire_dropped_messages_total{reason!~"superseded|removed|unknown-group"}[1m])) > 0
-        for: 1m
+        expr: sum by (job, instance, local, peer, reason) (rate(raftwire_dropped_messages_total{reason!~"superseded|removed|unknown-group"}[3m])) > 0
+        for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "Member {{ $labels.local }} is dropping {{ $labels.class }} messages for {{ $labels.peer }} ({{ $labels.reason }})"
+          summary: "Member {{ $labels.local }} is dropping messages for {{ $labels.peer }} ({{ $labels.reason }})"
           description: "{{ $value | humanize }} per second. Raft retransmits, but commit latency increases."
           runbook: "core/node/OPERATIONS.md#raftwiremessagesdropped"
       # The thresholds of this alert and the next are bounds of buckets. A value between two bounds is a guess.
       - alert: RaftwireQueueSlow
-        expr: histogram_quantile(0.99, sum by (job, instance, local, peer, channel, le) (rate(raftwire_queue_time_seconds_bucket[1m]))) > 0.5
-        for: 1m
+        expr: histogram_quantile(0.99, sum by (job, instance, local, peer, channel, le) (rate(raftwire_queue_time_seconds_bucket[3m]))) > 0.5
+        for: 5m
         labels:
           severity: warning
         annotations:
@@ -46,18 +53,17 @@ groups:
           description: "The peer or the network cannot keep up with the send rate. Delayed heartbeats can trigger an election."
           runbook: "core/node/OPERATIONS.md#raftwirequeueslow"
       - alert: RaftwireRoundTripSlow
-        expr: histogram_quantile(0.99, sum by (job, instance, local, peer, channel, le) (rate(raftwire_probe_rtt_seconds_bucket[5m]))) > 0.15
+        expr: histogram_quantile(0.99, sum by (job, instance, local, peer, channel, le) (rate(raftwire_probe_rtt_seconds_bucket[3m]))) > 0.15
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: "The round-trip time from {{ $labels.local }} to {{ $labels.peer }} exceeds 150 ms"
-          description: "99th percentile over 5 minutes, on the connections of the {{ $labels.channel }} channel."
+          description: "99th percentile over 3 minutes, on the connections of the {{ $labels.channel }} channel."
           runbook: "core/node/OPERATIONS.md#raftwireroundtripslow"
-      # Only for failures that continue, since a peer's restart fails a probe too.
       - alert: RaftwireProbesFailing
-        expr: sum by (job, instance, local, peer, channel) (rate(raftwire_probe_failures_total[2m])) > 0
-        for: 2m
+        expr: sum by (job, instance, local, peer, channel) (rate(raftwire_probe_failures_total[3m])) > 0
+        for: 5m
         labels:
           severity: info
         annotations:
@@ -73,18 +79,23 @@ groups:
           summary: "The clocks of {{ $labels.local }} and {{ $labels.peer }} differ by {{ $value | humanizeDuration }}"
           description: "Raft does not depend on synchronized clocks, but leases, log timestamps and certificate validation may."
           runbook: "core/node/OPERATIONS.md#raftwireclocksdiffer"
-      # From the second failure on. Without round, the extrapolation of a single failure would exceed 1.
+      # From the second failure on, unless a transfer has succeeded or the peer was removed. A busy host only defers a transfer.
+      # The function increase extrapolates, so it can turn one failure into two.
       - alert: RaftwireSnapshotsFailing
-        expr: round(sum by (job, instance, local, peer, direction, reason) (increase(raftwire_snapshot_failures_total[10m]))) > 1
+        expr: |
+          sum by (job, instance, local, peer, reason) (raftwire_snapshot_failures_total{reason!="busy"} - min_over_time(raftwire_snapshot_failures_total[15m])) > 1
+          unless on (job, instance, peer) increase(raftwire_snapshot_duration_seconds_count[15m]) > 0
+          unless on (job, instance, peer) (present_over_time(raftwire_peer_active[15m]) unless present_over_time(raftwire_peer_active[2m]))
+        for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "Snapshot transfers between {{ $labels.local }} and {{ $labels.peer }} are failing ({{ $labels.direction }}, {{ $labels.reason }})"
-          description: "{{ $value | humanize }} failures in 10 minutes. A member that needs a snapshot cannot catch up until a transfer succeeds."
+          summary: "Snapshot transfers between {{ $labels.local }} and {{ $labels.peer }} are failing ({{ $labels.reason }})"
+          description: "{{ $value | humanize }} failures in 15 minutes. A member that needs a snapshot cannot catch up until a transfer succeeds."
           runbook: "core/node/OPERATIONS.md#raftwiresnapshotsfailing"
       - alert: RaftwireInboundStalled
-        expr: min_over_time(raftwire_inbound_stalled[30s]) > 0
-        for: 30s
+        expr: min_over_time(raftwire_inbound_stalled[2m]) > 0
+        for: 3m
         labels:
           severity: warning
         annotations:
@@ -129,16 +140,18 @@ groups:
           runbook: "core/node/OPERATIONS.md#raftwiregroupsfailed"
       - alert: RaftwireGroupsStopped
         expr: raftwire_host_stopped_groups > 0
-        for: 30s
+        for: 3m
         labels:
           severity: critical
         annotations:
           summary: "{{ $value }} of the groups have no quorum, as seen from {{ $labels.instance }}"
           description: "They serve no writes or linearizable reads. raftwire-admin status names them. Start the hosts that are down."
           runbook: "core/node/OPERATIONS.md#raftwiregroupsstopped"
-      # A rolling update puts groups at risk too, but for a shorter time.
+      # A rolling restart puts groups at risk too, so the time starts anew whenever a host returns.
       - alert: RaftwireGroupsAtRisk
-        expr: raftwire_host_at_risk_groups > 0
+        expr: |
+          raftwire_host_at_risk_groups > 0
+          unless on (job, instance) (raftwire_peer_active == 1 and min_over_time(raftwire_peer_active[3m]) == 0)
         for: 10m
         labels:
           severity: warning
@@ -156,18 +169,39 @@ groups:
           summary: "A replica cannot be moved or rebuilt, as seen from {{ $labels.instance }}"
           description: "raftwire-admin status names the groups and the obstacles. Usually a host must be started or added, or needs disk space."
           runbook: "core/node/OPERATIONS.md#raftwiremoveblocked"
+      # A joining member first receives a snapshot, and then has 30 minutes to catch up as a learner.
+      # A member that neither votes nor has a leader may have been removed.
       - alert: RaftwireNotReady
-        expr: raftwire_node_unready_time_seconds > 60
+        expr: |
+          raftwire_node_unready_time_seconds > 60
+          unless on (job, instance) max_over_time(raftwire_snapshot_inflight_transfers{direction="receive"}[3m]) > 0
+          unless on (job, instance) (
+            (raftwire_member_local unless on (job, instance) raftwire_member_local * raftwire_member_voter == 1)
+            and on (job, instance) (etcd_server_has_leader == 0 or raftwire_node_unready_time_seconds < 1800)
+          )
         labels:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} has not been ready for {{ $value | humanizeDuration }}"
-          description: "It has no contact with a leader that has a quorum, its state machine lags, hangs or needs a later release, or it does not vote yet or any more. The member's dashboard names the reason. For a host, see raftwire_host_unready_groups."
+          description: "It has no contact with a leader that has a quorum, its state machine lags, hangs or needs a later release, or its promotion or removal is stuck. The member's dashboard names the reason. For a host, see raftwire_host_unready_groups."
           runbook: "core/node/OPERATIONS.md#raftwirenotready"
       # A node or driver reports the lag of each member. A host reports only that of its slowest follower.
+      # A follower is catching up while it receives a snapshot, or while its lag falls by a tenth in 10 minutes.
+      # A restore or a force skips at least 2^32 indexes, which are not entries.
       - alert: RaftwireFollowerLagging
-        expr: (raftwire_member_lag_entries unless on (job, instance, peer) raftwire_member_local == 1) > 10000 or (raftwire_node_follower_lag_entries unless on (job, instance) raftwire_member_local) > 10000
-        for: 5m
+        expr: |
+          (
+            10000 < raftwire_member_lag_entries < 2^32
+            unless on (job, instance, peer) raftwire_member_local == 1
+            unless on (job, instance, peer) raftwire_snapshot_inflight_transfers{direction="send"} > 0
+            unless max_over_time(raftwire_member_lag_entries[2m]) < 0.9 * max_over_time(raftwire_member_lag_entries[10m])
+          ) or (
+            10000 < raftwire_node_follower_lag_entries < 2^32
+            unless on (job, instance) raftwire_member_local
+            unless on (job, instance) raftwire_snapshot_inflight_transfers{direction="send"} > 0
+            unless max_over_time(raftwire_node_follower_lag_entries[2m]) < 0.9 * max_over_time(raftwire_node_follower_lag_entries[10m])
+          )
+        for: 10m
         labels:
           severity: warning
         annotations:
@@ -218,9 +252,8 @@ groups:
           summary: "{{ $labels.instance }} has had no snapshot for {{ $value | humanizeDuration }}"
           description: "A snapshot has failed within the last hour, and the log grows until one succeeds. The log names the cause."
           runbook: "core/node/OPERATIONS.md#raftwiresnapshotoverdue"
-      # Only for drops that continue. The memory budget is meant to shed a single burst.
       - alert: RaftwireAppendsDropped
-        expr: rate(raftwire_node_events_total{event="append_dropped"}[1m]) > 0
+        expr: rate(raftwire_node_events_total{event="append_dropped"}[3m]) > 0
         for: 5m
         labels:
           severity: warning

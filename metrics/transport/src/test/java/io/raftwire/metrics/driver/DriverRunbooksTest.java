@@ -41,8 +41,8 @@ class DriverRunbooksTest {
   private static Map<String, String> rules() throws IOException {
     Map<String, String> rules = new TreeMap<>();
     for (String rule : find("(?s)- alert: (.*?runbook: [^\n]*)", Files.readString(ALERTS))) {
-      String expression = find("expr: (.*)", rule).get(0);
-      if (find(METER, expression).stream().anyMatch(DriverRunbooksTest::isPublished)) {
+      // Later meters only restrict the alert, or stand in for the first one on a host.
+      if (isPublished(find("(?s)expr: .*?" + METER, rule).get(0))) {
         rules.put(rule.substring(0, rule.indexOf('\n')), rule);
       }
     }
