@@ -59,8 +59,9 @@ public final class Dashboard {
       }
     }
     selection.put("job", job);
-    // Four times the default scrape interval of a Grafana data source.
+    // These tests scrape every second, and cannot wait for Grafana's windows to pass.
     selection.put("__rate_interval", "1m");
+    selection.put("__interval", "2s");
   }
 
   /** Returns one of the files that the jar has for Grafana and Prometheus. */
@@ -69,6 +70,15 @@ public final class Dashboard {
         MicrometerRecorder.class.getResourceAsStream("/META-INF/raftwire/" + name)) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
+  }
+
+  /** Returns the panel with this title. */
+  static JsonNode panel(String title) throws IOException {
+    return new ObjectMapper()
+        .readTree(resource("grafana-dashboard.json")).findParents("targets").stream()
+            .filter(panel -> panel.at("/title").asText().equals(title))
+            .findAny()
+            .orElseThrow();
   }
 
   /** Returns the titles of the panels that are not in a collapsed row. */

@@ -13,12 +13,15 @@ import io.raftwire.metrics.Documented;
 import io.raftwire.metrics.MemberMeter;
 import io.raftwire.metrics.RaftwireMeter;
 import io.raftwire.metrics.docs.DocumentedMeter;
+import java.awt.Color;
 import java.awt.Rectangle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -26,6 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks {@code grafana-dashboard.json} without Grafana. */
 class GrafanaDashboardTest {
@@ -33,6 +38,9 @@ class GrafanaDashboardTest {
   private static final Path FILE =
       Path.of("../transport/src/main/resources/META-INF/raftwire/grafana-dashboard.json")
           .toAbsolutePath();
+
+  /** The parts of a query that only name a member, or hide a line. */
+  private static final String NO_VALUE = "group by \\(.*?}\\)| unless on .*";
 
   private final ObjectMapper json = new ObjectMapper();
   private final List<JsonNode> charts = new ArrayList<>();
@@ -109,7 +117,7 @@ class GrafanaDashboardTest {
         Pattern.compile("dropped_messages_total\\{reason!~\"(.+?)\"")
             .matcher(Files.readString(FILE.resolveSibling("alerts.yml")));
     assertThat(normal.find()).isTrue();
-    for (String title : List.of("Drops by class and reason", "Dropped bytes")) {
+    for (String title : List.of("Drops by reason", "Dropped bytes")) {
       JsonNode override = chart(title).at("/fieldConfig/overrides/0");
       assertThat(chart(title).at("/targets/0/legendFormat").asText()).endsWith(" {{reason}}");
       assertThat(override.at("/matcher/options").asText())
@@ -139,6 +147,119 @@ class GrafanaDashboardTest {
       assertThat(chart(title).at("/fieldConfig/defaults/custom/stacking/mode").asText())
           .isEqualTo("normal");
     }
+  }
+
+  @Test
+  void everyWindowFollowsTheStepAndFitsAScrapeEveryMinute() {
+    for (JsonNode target : dashboard.findParents("expr")) {
+      String query = target.get("expr").asText();
+      Set<String> windows = Scrapes.matches("(?:\\[|offset )([^])\\s]+)", query);
+      assertThat(windows).as(query).isSubsetOf("$__interval", "$__rate_interval");
+      assertThat(query).doesNotContainPattern("rate\\([^)]*\\$__interval");
+      if (!windows.isEmpty()) {
+        assertThat(target.path("interval").asText()).as("min step of %s", query).isEqualTo("1m");
+      }
+    }
+  }
+
+  @Test
+  void everyWindowOfAnAlertHasTwoScrapesAtTheDefaultInterval() throws IOException {
+    String rules = Files.readString(FILE.resolveSibling("alerts.yml"));
+    assertThat(Scrapes.matches("\\[(\\d+\\w)]", rules))
+        .isNotEmpty()
+        .allMatch(window -> Duration.parse("PT" + window).toMinutes() >= 2);
+  }
+
+  /** Grafana's palettes all have red and orange, which they give to whichever series comes next. */
+  @Test
+  void onlyAThresholdOrAStateHasAWarmColor() {
+    for (JsonNode chart : charts) {
+      JsonNode config = chart.get("fieldConfig");
+      assertThat(config.at("/defaults").has("color"))
+          .as("%s has a color", chart.get("title"))
+          .isTrue();
+      for (JsonNode color : config.findParents("mode")) {
+        assertThat(color.get("mode").asText()).doesNotContain("palette", "continuous");
+      }
+      assertThat(config.findValuesAsText("fixedColor"))
+          .as("the colors of %s", chart.get("title"))
+          .allMatch(GrafanaDashboardTest::isCool);
+    }
+  }
+
+  private static boolean isCool(String name) {
+    if (!name.startsWith("#")) {
+      return List.of("gray", "purple", "text").contains(name);
+    }
+    Color color = Color.decode(name);
+    float hue = 360 * Color.RGBtoHSB(color.getRed(), color.getGreen(), color.getBlue(), null)[0];
+    return 100 < hue && hue < 280;
+  }
+
+  /**
+   * Shades alone are too similar. So two parities of the digits in a legend choose one of four
+   * hues, and a member has the same hue in each panel that names it by its address.
+   */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "1 2 3 4",
+        "10.0.0.7:9100 10.0.0.8:9100 10.0.0.9:9100",
+        "127.0.0.1:2379 127.0.0.1:12379 127.0.0.1:22379",
+        "ledger-0.ledger:8080 ledger-1.ledger:8080 ledger-2.ledger:8080"
+      })
+  void membersWithConsecutiveNumbersHaveDifferentHues(String members) {
+    assertThat(Stream.of(members.split(" ", -1)).map(legend -> color("Leader changes", legend)))
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
+  void whatARestartOrARemovalCausesIsNotRed() {
+    assertThat(
+            List.of(
+                color("Drops by reason", "1 → 2 post-failed"),
+                color("Dropped bytes", "1 → 2 stream-lost"),
+                color("Send and receive failures", "1 → 2 pipeline"),
+                color("Send and receive failures", "1 ← unknown pipeline"),
+                color("Disconnects by reason", "1 → 2 closed-by-peer"),
+                color("Disconnects by reason", "1 → 2 local"),
+                color("Snapshot failures by reason", "1 ↔ 2 busy"),
+                color("Failed probes", "1 → 2"),
+                color("Groups at risk", "a")))
+        .doesNotContain("red");
+    assertThat(
+            List.of(
+                color("Drops by reason", "1 → 2 full"),
+                color("Send and receive failures", "1 ← 2 msgapp"),
+                color("Disconnects by reason", "1 → 2 read-idle"),
+                color("Stopped groups", "a")))
+        .containsOnly("red");
+  }
+
+  /** Returns the color of a line that is above zero. The last matching override wins. */
+  private String color(String title, String legend) {
+    JsonNode config = chart(title).get("fieldConfig");
+    String color =
+        config
+            .at("/defaults/color/fixedColor")
+            .asText(config.at("/defaults/thresholds/steps/1/color").asText());
+    for (JsonNode override : config.get("overrides")) {
+      String regex = override.at("/matcher/options").asText().replaceAll("^/|/$", "");
+      if (Pattern.compile(regex).matcher(legend).find()) {
+        color = override.at("/properties/0/value/fixedColor").asText(color);
+      }
+    }
+    return color;
+  }
+
+  @Test
+  void gapsAndZerosAreDrawnPlainly() {
+    // A tooltip would show this text for each series that has a gap.
+    assertThat(dashboard.findValues("noValue")).isEmpty();
+    // Grafana gives a line of zeros an axis up to 100, whatever its unit is.
+    assertThat(charts)
+        .filteredOn(chart -> chart.get("type").asText().equals("timeseries"))
+        .allMatch(chart -> chart.at("/fieldConfig/defaults/custom/axisSoftMax").asDouble() > 0);
   }
 
   private JsonNode chart(String title) {
@@ -180,7 +301,7 @@ class GrafanaDashboardTest {
         if (!target.get("legendFormat").asText().equals("none")) {
           assertThat(chart.at("/fieldConfig/defaults/unit").asText())
               .as("the unit of %s", chart.get("title"))
-              .isIn(units(target.get("expr").asText().replaceAll("group by \\(.*?}\\)", "")));
+              .isIn(units(target.get("expr").asText().replaceAll(NO_VALUE, "")));
         }
       }
     }

@@ -91,8 +91,8 @@ class PanelsAndAlertsInteropTest {
   // No link times out and no election starts by itself, however busy the machine is.
   private static final Duration NEVER = ofMinutes(5);
 
-  // Scales for the values of a panel. A rate covers one minute.
-  private static final double TOTAL = 60;
+  // Scales for the values of a panel. A rate covers four minutes.
+  private static final double TOTAL = 240;
   private static final double TOTAL_MEGABYTES = TOTAL / 1e6;
   private static final double MILLISECONDS = 1000;
 
@@ -156,7 +156,7 @@ class PanelsAndAlertsInteropTest {
         "Round-trip time");
     scrapes.shows("Leader", 1, Map.of("1 at a", -1, "2 at b", -1));
     scrapes.shows("Peer active", 1, Map.of("1 → 2", 1, "2 → 1", 1));
-    scrapes.shows("Drops by class and reason", TOTAL, Map.of("none", 0));
+    scrapes.shows("Drops by reason", TOTAL, Map.of("none", 0));
 
     Message bulk = bulk(10_000);
     pair.get(0).peer(TWO).send(Flux.range(0, 600).map(i -> bulk)).subscribe();
@@ -184,15 +184,18 @@ class PanelsAndAlertsInteropTest {
 
     long dropped = burst(one);
     assertThat(dropped).isPositive();
-    scrapes.scrape().shows("Drops by class and reason", TOTAL, Map.of("1 → 2 bulk full", dropped));
-    scrapes.hold(ofMinutes(3)).neverFired("RaftwireMessagesDropped");
+    scrapes.scrape().shows("Drops by reason", TOTAL, Map.of("1 → 2 full", dropped));
+    scrapes.hold(ofMinutes(7)).neverFired("RaftwireMessagesDropped");
 
     awaitSample(registries.get(1), "raftwire_inbound_stalled 1.0");
-    scrapes.repeat(6, () -> burst(one));
+    for (int minute = 0; minute < 7; minute++) {
+      burst(one);
+      scrapes.scrape().hold(ofSeconds(45));
+    }
     scrapes.fires(
         "RaftwireMessagesDropped",
-        "severity=warning class=bulk reason=full" + LINK,
-        "Member 1 is dropping bulk messages for 2 (full)");
+        "severity=warning reason=full" + LINK,
+        "Member 1 is dropping messages for 2 (full)");
     scrapes.fires(
         "RaftwireInboundStalled",
         "severity=warning instance=b",
@@ -206,18 +209,18 @@ class PanelsAndAlertsInteropTest {
     pair.get(1).stop().block(WAIT);
     eventually(() -> assertThat(pair.get(0).peer(TWO).activeSince()).isEmpty());
     sendSnapshot(pair.get(0)).onErrorComplete().block(WAIT);
-    scrapes.target("b", registry(Clock.SYSTEM)).scrape().hold(ofMinutes(1));
-    scrapes.shows("Peer active", 1, Map.of("1 → 2", 0));
+    scrapes.target("b", registry(Clock.SYSTEM)).scrape();
+    scrapes.hold(ofMinutes(6)).shows("Peer active", 1, Map.of("1 → 2", 0));
     scrapes.fires(
         "RaftwirePeerInactive", "severity=warning" + LINK, "Member 1 has no connection to 2");
     scrapes.neverFired("RaftwireSnapshotsFailing");
 
     sendSnapshot(pair.get(0)).onErrorComplete().block(WAIT);
-    scrapes.scrape();
+    scrapes.scrape().hold(ofMinutes(6));
     scrapes.fires(
         "RaftwireSnapshotsFailing",
-        "severity=warning direction=send reason=connect" + LINK,
-        "Snapshot transfers between 1 and 2 are failing (send, connect)");
+        "severity=warning reason=connect" + LINK,
+        "Snapshot transfers between 1 and 2 are failing (connect)");
   }
 
   /** The first scrape precedes the start, so that it checks the zeros of the first requests. */
@@ -293,7 +296,8 @@ class PanelsAndAlertsInteropTest {
     Flux.range(0, 20).concatMap(i -> leader.propose("")).blockLast(WAIT);
     awaitSample(registries.get(0), "raftwire_node_follower_lag_entries 20.0");
     awaitApplied(registries.subList(0, 2), leader.status().appliedIndex());
-    scrapes.scrape().shows("Leader", 1, Map.of("1 at a", 2, "2 at b", 1, "3 at c", 0));
+    scrapes.scrape().hold(ofMinutes(1));
+    scrapes.shows("Leader", 1, Map.of("1 at a", 2, "2 at b", 1, "3 at c", 0));
     assertThatThreeLags(scrapes, 20);
 
     PrometheusMeterRegistry restarted = registry(Clock.SYSTEM);
@@ -313,7 +317,17 @@ class PanelsAndAlertsInteropTest {
     awaitApplied(
         List.of(registries.get(0), registries.get(1), restarted),
         nodes.get(1).status().appliedIndex());
-    scrapes.scrape().shows("Leader changes", 1, Map.of("a", 1, "b", 1, "c", 1));
+    scrapes.hold(ofMinutes(1)).scrape().shows("Leader changes", 1, Map.of("a", 1, "b", 1, "c", 1));
+
+    // The process of the removed member is still scraped.
+    nodes.get(1).membership().remove(THREE).block(WAIT);
+    awaitSample(restarted, "etcd_server_has_leader 0.0");
+    for (PrometheusMeterRegistry registry : registries.subList(0, 2)) {
+      eventually(() -> assertThat(registry.find("raftwire.peer.active").meters()).hasSize(1));
+    }
+    scrapes.scrape().hold(ofMinutes(5)).neverFired(".*");
+    scrapes.shows("Leader", 1, Map.of("1 at a", 1, "2 at b", 2, "3 at c", -2));
+    scrapes.shows("Peer active", 1, Map.of("1 → 2", 1, "2 → 1", 1));
   }
 
   private RaftNode<String, String, Discard> node(int i, Path data, PrometheusMeterRegistry meters) {
@@ -366,7 +380,7 @@ class PanelsAndAlertsInteropTest {
         .subscribe();
     time.advanceTimeBy(ofSeconds(5));
     assertThatThreeLags(scrapes.scrape(), 10_010);
-    scrapes.hold(ofMinutes(5));
+    scrapes.hold(ofMinutes(11));
     scrapes.fires(
         "RaftwireFollowerLagging",
         "severity=warning instance=a local=1 peer=3",
@@ -374,7 +388,8 @@ class PanelsAndAlertsInteropTest {
 
     isolated.clear();
     time.advanceTimeBy(ofSeconds(5));
-    scrapes.scrape().shows("Follower lag", 1, Map.of("2 (led by 1)", 0, "3 (led by 1)", 0));
+    scrapes.scrape().hold(ofMinutes(1));
+    scrapes.shows("Follower lag", 1, Map.of("2 (led by 1)", 0, "3 (led by 1)", 0));
     scrapes.shows("Leader changes", 1, Map.of("a", 0, "b", 0, "c", 0));
   }
 
@@ -449,19 +464,19 @@ class PanelsAndAlertsInteropTest {
       // The move waits for host 3, so the call does not complete.
       one.raft.admin().addReplica(2, THREE).onErrorComplete().subscribe();
       scrapes.scrapeWhen("raftwire_host_moves_blocked 1.0", "raftwire_host_at_risk_groups 2.0");
-      scrapes.hold(ofMinutes(10)).neverFired("RaftwireMoveBlocked");
+      scrapes.hold(ofMinutes(14)).neverFired("RaftwireMoveBlocked");
       scrapes.fires(
           "RaftwireGroupsAtRisk",
           "severity=warning instance=a",
           "One more failed host would stop 2 of the groups, as seen from a");
-      scrapes.hold(ofMinutes(5));
+      scrapes.hold(ofMinutes(2));
       scrapes.fires(
           "RaftwireMoveBlocked",
           "severity=warning instance=a",
           "A replica cannot be moved or rebuilt, as seen from a");
 
       two.kill();
-      scrapes.scrapeWhen("raftwire_host_stopped_groups 2.0").hold(ofSeconds(30));
+      scrapes.scrapeWhen("raftwire_host_stopped_groups 2.0").hold(ofMinutes(4));
       scrapes.fires(
           "RaftwireGroupsStopped",
           "severity=critical instance=a",
@@ -506,16 +521,19 @@ class PanelsAndAlertsInteropTest {
     }
   }
 
-  /** An action that raises an alert once it has preceded a number of scrapes, and not earlier. */
+  /**
+   * An action that raises an alert once it has preceded each scrape for some minutes, and not
+   * earlier.
+   */
   private record Fault(
-      String alert, int scrapes, Consumer<Driven> action, String labels, String summary) {}
+      String alert, int minutes, Consumer<Driven> action, String labels, String summary) {}
 
   private static Stream<Fault> faults() {
     String warning = "severity=warning instance=a";
     return Stream.of(
         new Fault(
             "RaftwirePeerFlapping",
-            15,
+            3,
             driven -> driven.peer.streamOpened(MSGAPP, Direction.SEND),
             "severity=warning channel=msgapp direction=send" + LINK,
             "The msgapp stream (send) between 1 and 2 keeps reconnecting"),
@@ -527,31 +545,31 @@ class PanelsAndAlertsInteropTest {
             "Messages from 1 to 2 are queued for more than 500 ms on msgapp"),
         new Fault(
             "RaftwireRoundTripSlow",
-            21,
+            5,
             driven -> driven.peer.probed(PIPELINE, ofMillis(151), Duration.ZERO),
             "severity=warning channel=pipeline" + LINK,
             "The round-trip time from 1 to 2 exceeds 150 ms"),
         new Fault(
             "RaftwireProbesFailing",
-            9,
+            5,
             driven -> driven.peer.probeFailed(PIPELINE),
             "severity=info channel=pipeline" + LINK,
             "Probes from 1 to 2 are failing"),
         new Fault(
             "RaftwireClocksDiffer",
-            21,
+            5,
             driven -> driven.peer.probed(PIPELINE, ofMillis(1), ofSeconds(-2)),
             "severity=info" + LINK,
             "The clocks of 1 and 2 differ by 2s"),
         new Fault(
             "RaftwireCertificateExpires",
-            1,
+            0,
             driven -> driven.certificateExpires(ofHours(5), ofDays(1)),
             warning + " certificate=peer",
             "Certificate peer of a expires in " + Scrapes.VALUE),
         new Fault(
             "RaftwireCertificateExpires",
-            1,
+            0,
             driven ->
                 CertificateExpiryMetrics.of("web", () -> Instant.now().plus(ofHours(167)))
                     .bindTo(driven.registry),
@@ -559,67 +577,67 @@ class PanelsAndAlertsInteropTest {
             "Certificate web of a expires in " + Scrapes.VALUE),
         new Fault(
             "RaftwireCertificateReloadFailing",
-            61,
+            15,
             driven -> driven.host.transport().certificateReloadFailed(),
             warning + " outcome=failure",
             "a cannot load its changed certificates"),
         new Fault(
             "RaftwireGroupsWithoutLeader",
-            1,
+            0,
             driven -> driven.leaderlessFor(ofSeconds(31)),
             "severity=critical instance=a",
             "A group on a has had no leader for 31s"),
         new Fault(
             "RaftwireNotReady",
-            1,
+            0,
             driven -> driven.leaderlessFor(ofSeconds(61)),
             "severity=critical instance=a",
             "a has not been ready for 1m 1s"),
         new Fault(
             "RaftwireGroupsFailed",
-            1,
+            0,
             driven -> driven.host.groupFailed(1),
             warning,
             "Errors have stopped 1 of the groups on a"),
         new Fault(
             "RaftwireFollowerLagging",
-            21,
+            10,
             driven -> driven.group.followerLag(10_010),
             warning,
             "A follower of a lags by 10.01k entries"),
         new Fault(
             "RaftwireLogLarge",
-            41,
+            10,
             driven -> driven.group.logOpened(() -> 2048, 1000),
             warning,
             "The log of a has grown to 2kiB"),
         new Fault(
             "RaftwireDiskSpaceLow",
-            5,
+            1,
             driven -> driven.group.volumeMeasured(() -> 1024, () -> 1000),
             warning,
             "The volume of a has only 1kiB free"),
         new Fault(
             "RaftwireClockWrong",
-            5,
+            1,
             driven -> driven.host.clocks(Optional.of(ofSeconds(-2)), Duration.ZERO),
             warning,
             "The clock of a is wrong by 2s"),
         new Fault(
             "RaftwireTimeAhead",
-            5,
+            1,
             driven -> driven.host.clocks(Optional.empty(), ofSeconds(2)),
             warning,
             "The replicated time on a is 2s ahead of the clocks"),
         new Fault(
             "RaftwireSnapshotOverdue",
-            1,
+            0,
             driven -> driven.group.event(Event.SNAPSHOT_FAILED),
             warning,
             "a has had no snapshot for 2h 0m 0s"),
         new Fault(
             "RaftwireAppendsDropped",
-            21,
+            5,
             driven -> driven.group.event(Event.APPEND_DROPPED),
             warning + " event=append_dropped",
             "a is dropping appends for lack of memory"));
@@ -630,8 +648,9 @@ class PanelsAndAlertsInteropTest {
     driven.clock.add(ofHours(2));
     Scrapes scrapes = scrapes().target("a", driven.registry).scrape().hold(ofMinutes(16));
     Runnable action = () -> fault.action().accept(driven);
-    scrapes.repeat(fault.scrapes() - 1, action).neverFired(".*");
-    scrapes.repeat(1, action).fires(fault.alert(), fault.labels(), fault.summary());
+    scrapes.repeat(4 * fault.minutes(), action).neverFired(".*");
+    scrapes.repeat(1, action).hold(ofMinutes(2));
+    scrapes.fires(fault.alert(), fault.labels(), fault.summary());
   }
 
   /** The 99th percentile is at 99 % of the bucket that holds all durations. */

@@ -79,7 +79,7 @@ class PrometheusInteropTest {
   }
 
   @Test
-  void everyPanelHasDataAndTheInactivePeerAlertFiresAndClears() throws Exception {
+  void everyPanelHasDataAndTheInactivePeerAlertIsRaisedAndClears() throws Exception {
     try (Member one = new Member(1, directory);
         Member two = new Member(2, directory);
         Prometheus prometheus = new Prometheus(directory, config(one.endpoint, two.endpoint))) {
@@ -97,17 +97,18 @@ class PrometheusInteropTest {
                 one.transport.sendSnapshot(snapshot(), body(10)).materialize().block().isOnError())
             .as("a snapshot to a stopped member fails")
             .isTrue();
-        await("the alert fires")
+        await("the alert is pending")
             .atMost(TIMEOUT)
-            .until(() -> firing(prometheus).contains("RaftwirePeerInactive 2"));
+            .until(() -> alerts(prometheus).contains("RaftwirePeerInactive"));
 
         two.start(one);
         await("the alert clears")
             .atMost(TIMEOUT)
-            .until(() -> !firing(prometheus).contains("RaftwirePeerInactive 2"));
+            .until(() -> !alerts(prometheus).contains("RaftwirePeerInactive"));
 
         Dashboard dashboard = new Dashboard(prometheus, "raftwire");
         dashboard.expandAllExcept(Dashboard.DRIVER, Dashboard.GROUPS);
+        dashboard.select("__interval", "5m"); // One step has the failed snapshot.
         one.node.clients().request(GroupRequest.Kind.QUERY, GroupResponse.Status.TIMEOUT);
         await("every panel has data, and a single failure is visible")
             .atMost(TIMEOUT)
@@ -271,10 +272,7 @@ class PrometheusInteropTest {
 
   private static List<String> firing(Prometheus prometheus) {
     return prometheus.query("ALERTS{alertstate='firing'}").stream()
-        .map(
-            alert ->
-                alert.labels().get("alertname") + " " + alert.labels().getOrDefault("peer", ""))
-        .map(String::strip)
+        .map(alert -> alert.labels().get("alertname"))
         .toList();
   }
 

@@ -22,11 +22,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * A history of real scrapes, which count as 15 s apart however fast the machine is. {@code promtool
- * test rules} evaluates the shipped panels and alerts at the time of the last one.
+ * test rules} evaluates the shipped panels and alerts at the time of the last one. It does so with
+ * all scrapes, and with every fourth, which is Prometheus's default interval.
  */
 final class Scrapes {
 
@@ -52,7 +54,7 @@ final class Scrapes {
     this.rules = Dashboard.resource("alerts.yml");
     String dashboard = Dashboard.resource("grafana-dashboard.json");
     this.panels = JSON.readTree(dashboard).findParents("targets");
-    this.rated = matches("(?:rate|increase)\\((\\w+)", rules + dashboard);
+    this.rated = matches("(?:rate|increase|resets)\\((\\w+)", rules + dashboard);
   }
 
   /** Returns the first group of each match. */
@@ -133,10 +135,7 @@ final class Scrapes {
    */
   void shows(String title, double scale, Map<String, ? extends Number> lines) throws Exception {
     tested.add(title);
-    JsonNode panel =
-        panels.stream().filter(p -> p.at("/title").asText().equals(title)).findAny().orElseThrow();
-    // Grafana does not draw NaN.
-    String all = "(" + lines(panel) + ") > -Inf";
+    String all = lines(Dashboard.panel(title));
     List<Object> figures = new ArrayList<>();
     lines.forEach((legend, figure) -> figures.add(sample("{legend=\"" + legend + "\"}", figure)));
     expect(
@@ -146,18 +145,23 @@ final class Scrapes {
             query("count(" + all + ")", List.of(sample("{}", lines.size())))));
   }
 
-  /** Asserts that no alert has fired, and that no panel is empty or full of lines at zero. */
+  /**
+   * Asserts that no alert has fired, and that no panel is empty, full of lines at zero, or has an
+   * entry in its legend without a line.
+   */
   void isHealthy(String... emptyPanels) throws Exception {
     neverFired(".*");
-    List<Object> queries = new ArrayList<>();
+    List<Map<String, Object>> queries = new ArrayList<>();
     Set<String> open = Dashboard.openPanels();
     for (JsonNode panel : panels) {
       String all = lines(panel);
       queries.add(query("count((" + all + ") == 0) > 9", List.of()));
+      // Grafana lists a series of NaN, but does not draw it.
+      queries.add(query("(%s) unless (%1$s) > -Inf".formatted(all), List.of()));
       String title = panel.at("/title").asText();
       boolean needsData = open.contains(title) || all.contains("\"none\"");
       if (needsData && !List.of(emptyPanels).contains(title)) {
-        queries.add(query("absent((" + all + ") > -Inf)", List.of()));
+        queries.add(query("absent(" + all + ")", List.of()));
       }
     }
     expect(queries.toString(), queries);
@@ -167,7 +171,7 @@ final class Scrapes {
   private String lines(JsonNode panel) {
     List<String> queries = new ArrayList<>();
     for (JsonNode target : panel.at("/targets")) {
-      String query = target.at("/expr").asText();
+      String query = TimeRange.HOUR.query(target, selectedPeers);
       // Literal text and the names of labels alternate.
       String[] parts = target.at("/legendFormat").asText().split("\\{\\{|}}", -1);
       for (int i = 0; i < parts.length; i += 2) {
@@ -177,11 +181,7 @@ final class Scrapes {
       queries.add(
           "label_join(%s, \"legend\", \"\", \"%s\")".formatted(query, String.join("\",\"", parts)));
     }
-    return String.join(" or ", queries)
-        .replace("$job", "job")
-        .replace("$instance", ".*")
-        .replace("$peer", selectedPeers)
-        .replace("$__rate_interval", "1m");
+    return String.join(" or ", queries);
   }
 
   /**
@@ -208,7 +208,7 @@ final class Scrapes {
         summary.contains(VALUE) ? summaries.replaceAll("\\{\\{ \\$value.*?}}", VALUE) : summaries,
         rules,
         "alert_rule_test",
-        List.of(Map.of("eval_time", now(), "alertname", alert, "exp_alerts", List.of(firing))));
+        List.of(Map.of("alertname", alert, "exp_alerts", List.of(firing))));
   }
 
   /** Asserts that no alert whose name matches has fired so far. */
@@ -217,47 +217,60 @@ final class Scrapes {
     run(rules, rules, "promql_expr_test", List.of(query(fired.formatted(regex), List.of())));
   }
 
-  private void expect(String promql, List<Object> queries) throws Exception {
+  private void expect(String promql, List<Map<String, Object>> queries) throws Exception {
     run("groups: []", promql, "promql_expr_test", queries);
   }
 
-  private void run(String ruleFile, String promql, String kind, List<Object> tests)
+  private void run(String ruleFile, String promql, String kind, List<Map<String, Object>> tests)
       throws Exception {
     Set<String> names = matches("(\\w+)", promql);
     Set<String> all = new TreeSet<>();
     history.forEach(scrape -> all.addAll(scrape.keySet()));
-    List<Map<String, String>> input =
-        all.stream()
-            .filter(series -> names.contains(name(series)))
-            .map(series -> Map.of("series", series, "values", values(series)))
-            .toList();
-    Object group = Map.of("interval", INTERVAL_SECONDS + "s", "input_series", input, kind, tests);
+    all.removeIf(series -> !names.contains(name(series)));
+    List<Object> groups = List.of(group(1, all, kind, tests), group(4, all, kind, tests));
     Files.writeString(directory.resolve("rules.yml"), ruleFile);
     Path file = directory.resolve("test.yml");
-    // As in production, rules are also evaluated between scrapes, where increase extrapolates.
     JSON.writeValue(
         file.toFile(),
         Map.of(
-            "rule_files", List.of("rules.yml"),
-            "evaluation_interval", "5s",
-            "tests", List.of(group)));
+            "rule_files",
+            List.of("rules.yml"),
+            "evaluation_interval",
+            INTERVAL_SECONDS + "s",
+            "tests",
+            groups));
     assertThat(Program.run("promtool", "test", "rules", file.toString())).contains("SUCCESS");
   }
 
-  private String values(String series) {
-    return history.stream().map(all -> all.getOrDefault(series, "stale")).collect(joining(" "));
+  /** Returns the tests for every nth scrape, counted from the last one. */
+  private Object group(int nth, Set<String> series, String kind, List<Map<String, Object>> tests) {
+    List<Map<String, String>> scrapes =
+        IntStream.iterate((history.size() - 1) % nth, i -> i < history.size(), i -> i + nth)
+            .mapToObj(history::get)
+            .toList();
+    List<Map<String, String>> input =
+        series.stream()
+            .map(each -> Map.of("series", each, "values", values(scrapes, each)))
+            .toList();
+    List<Object> timed = new ArrayList<>();
+    for (Map<String, Object> test : tests) {
+      Map<String, Object> copy = new HashMap<>(test);
+      copy.put("eval_time", (scrapes.size() - 1) * nth * INTERVAL_SECONDS + "s");
+      timed.add(copy);
+    }
+    return Map.of("interval", nth * INTERVAL_SECONDS + "s", "input_series", input, kind, timed);
   }
 
-  private Object query(String promql, List<Object> samples) {
-    return Map.of("expr", promql, "eval_time", now(), "exp_samples", samples);
+  private static String values(List<Map<String, String>> scrapes, String series) {
+    return scrapes.stream().map(all -> all.getOrDefault(series, "stale")).collect(joining(" "));
+  }
+
+  private static Map<String, Object> query(String promql, List<Object> samples) {
+    return Map.of("expr", promql, "exp_samples", samples);
   }
 
   private static Object sample(String labels, Number value) {
     return Map.of("labels", labels, "value", value);
-  }
-
-  private String now() {
-    return (history.size() - 1) * INTERVAL_SECONDS + "s";
   }
 
   private Map<String, String> last() {
