@@ -8,7 +8,10 @@ import {
   trafficLines,
   wireRates,
 } from '../../main/resources/io/raftwire/metrics/dashboard/traffic.js';
+import {viewOf} from '../../main/resources/io/raftwire/metrics/dashboard/view.js';
 import {Fixture, samples} from './fixture.js';
+
+const ACTIVE = 'raftwire.peer.active';
 
 const figures = lines => Object.fromEntries(lines.map(({label, now}) => [label, Math.round(now)]));
 
@@ -19,9 +22,12 @@ function viewOfSeries(split, ...series) {
   return fixture.view(split);
 }
 
-test('a thin link reads what its receiver gets, in every figure of the sender', () => {
+test('a thin link reads what its receiver gets, in each current figure of the sender', () => {
   const fixture = new Fixture();
-  fixture.series.push([SENT, {local: '1', peer: '3', channel: 'msgapp'}, [0, 0, 4e6]]);
+  fixture.series.push(
+    [SENT, {local: '1', peer: '3', channel: 'msgapp'}, [0, 0, 4e6]],
+    [ACTIVE, {local: '1', peer: '3'}, 1],
+  );
   const second = n => {
     // The sender's buffers take a burst now and then, and a message needs ten seconds.
     const burst = n % 10 === 0 ? 1e6 : 0;
@@ -46,7 +52,7 @@ test('a thin link reads what its receiver gets, in every figure of the sender', 
       overhead: 0,
     });
     if (n === 2) continue;
-    equal(trafficLines(fixture.view(), SENT)[0].values.at(-1), 100_060);
+    equal(trafficLines(fixture.view(), SENT)[0].values.at(-1), 4e6);
     equal(fixture.line(), 'warn: The link from 1 to 3 is saturated');
   }
 });
@@ -95,6 +101,7 @@ test('a message that takes seconds counts for each of them', () => {
 
 test('series of zeros add no lines, and the tag local no sources', () => {
   const series = [
+    [ACTIVE, {local: '1', peer: '2'}, 1],
     [SENT, {local: '1', peer: '2', channel: 'message'}, [5, 5]],
     [SENT, {local: '1', peer: '2', channel: 'pipeline'}, [0, 0]],
     ['raftwire.sent.bytes', {local: '1', peer: '2', class: 'vote'}, [0, 0]],
@@ -126,22 +133,62 @@ test('a recovered log is no throughput', () => {
   deepEqual(meters.advance('index'), [null, null, 5, null, 2]);
 });
 
-test('a missed sample is a gap in the rates', () => {
+test('an installed snapshot, a catch-up and a restore are no throughput', () => {
+  const advance = (index, ...more) =>
+    new Meters(samples([['index', {}, index], ...more]), '').advance('index');
+  const snapshot = [RECEIVED, {channel: 'snapshot'}, [0, 0, 5e6, 5e6, 5e6, 5e6]];
+  deepEqual(advance([5, 7, 7, 7, 9000, 9003], snapshot), [null, 2, 0, 0, null, 3]);
+  const ready = ['raftwire.node.ready', {}, [0, 0, 1, 1]];
+  deepEqual(advance([100, 4000, 9000, 9003], ready), [null, null, null, 3]);
+  deepEqual(advance([5, 7, 7 + 2 ** 32, 9 + 2 ** 32]), [null, 2, null, 2]);
+});
+
+test('a missed sample has the mean rate', () => {
   const series = [
     ['old', {}, [0, 1, null, 9, 11, 14]],
     ['added', {}, [null, null, null, 8, 9, 9]],
     ['later', {}, [null, null, null, null, 5, 6]],
   ];
   const meters = new Meters(samples(series), '');
-  deepEqual(meters.rates('old'), [null, 1, null, null, 2, 3]);
-  deepEqual(meters.rates('added'), [null, null, null, null, 1, 0]);
+  deepEqual(meters.rates('old'), [null, 1, 4, 4, 2, 3]);
+  deepEqual(meters.rates('added'), [null, null, 4, 4, 1, 0]);
   deepEqual(meters.rates('later'), [null, null, null, null, 5, 1]);
-  deepEqual(new Meters(samples(series, {stepwise: true}), '').rates('old'), [
-    null,
-    1,
-    null,
-    4,
-    2,
-    3,
+  deepEqual(meters.values('old'), series[0][2]);
+});
+
+test('a step has the same rate in each of its samples', () => {
+  const series = [
+    [SENT, {peer: '2'}, [0, 0, 8, 8, 10, 10, 16, 16]],
+    [SENT, {peer: '3'}, [0, 0, 0, 0, 0, 0, 4, 4]],
+  ];
+  const meters = new Meters(samples(series, {stepwise: true}), '');
+  deepEqual(meters.rates(SENT, {peer: '2'}), [null, 4, 4, 1, 1, 3, 3, null]);
+  deepEqual(meters.rates(SENT, {peer: '3'}), [null, 0, 0, 0, 0, 2, 2, null]);
+});
+
+test('a peer without gauges has been removed, unless it has only sent a snapshot', () => {
+  const {links} = viewOfSeries(
+    'peer',
+    [RECEIVED, {peer: '2', channel: 'snapshot'}, [0, 9000]],
+    [RECEIVED, {peer: '3', channel: 'message'}, [70, 70]],
+    [RECEIVED, {peer: '4', channel: 'message'}, [0, 0]],
+    [ACTIVE, {peer: '4'}, [0, null]],
+  );
+  deepEqual(
+    links.map(({state}) => state),
+    ['not added yet', 'removed', 'removed'],
+  );
+});
+
+test('data that is not live has totals and charts, but no current figure', () => {
+  const fixture = new Fixture();
+  fixture.cluster.update([]);
+  const data = samples([
+    [SENT, {peer: '2', channel: 'message'}, [0, 70]],
+    [ACTIVE, {peer: '2'}, 1],
   ]);
+  const view = viewOf(data, fixture.cluster, {source: '', split: 'peer', span: 300}, {}, false);
+  deepEqual(wireRates(view, SENT), {values: [null, 70], now: null});
+  equal(view.meters.last(SENT), 70);
+  equal(view.links[0].state, 'unknown');
 });

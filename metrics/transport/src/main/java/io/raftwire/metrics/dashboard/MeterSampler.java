@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.step.StepCounter;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the meters that the page shows. It knows their names but not their meaning, which is in the
@@ -93,22 +95,30 @@ final class MeterSampler {
    * One value of a meter. A timer has two, whose names end with {@code .count} and {@code .sum}.
    *
    * @param key the JSON members {@code name} and {@code tags}
+   * @param keyAfterRemoval the key with the peer {@code removed}, or null without a peer
    */
-  record Series(String key, boolean cumulative, boolean inTimeline) {}
+  record Series(
+      String key, boolean cumulative, boolean inTimeline, @Nullable String keyAfterRemoval) {}
 
   /**
    * The values of all series at one moment. Times are in seconds, and NaN is an unknown value.
    *
-   * @param stepwise whether counters have a value only once per step of the registry
+   * @param gone the totals whose counters are no longer in the registry
+   * @param stepwise whether counters advance only once per step of the registry
    * @param omitted the number of series beyond {@link #MAX_SERIES}
    */
   @SuppressWarnings("ArrayRecordComponent") // Boxing would triple the history's size.
-  record Reading(List<Series> series, double[] values, boolean stepwise, int omitted) {}
+  record Reading(
+      List<Series> series,
+      double[] values,
+      Map<Series, Double> gone,
+      boolean stepwise,
+      int omitted) {}
 
   private record Source(Series series, DoubleSupplier value) {}
 
   private final MeterRegistry registry;
-  private final StepTotals steps = new StepTotals();
+  private final Totals totals = new Totals();
 
   // Rebuilt only when meters are added or removed, so that the readings share their series.
   private List<Meter> meters = List.of();
@@ -153,9 +163,10 @@ final class MeterSampler {
       for (int i = 0; i < values.length; i++) {
         torn |= series.get(i).cumulative() && Double.compare(values[i], again[i]) != 0;
       }
-      values = steps.accumulate(series, torn ? values() : again);
+      values = torn ? values() : again;
     }
-    return new Reading(series, values, stepwise, omitted);
+    Map<Series, Double> gone = totals.accumulate(series, values, stepwise);
+    return new Reading(series, values, gone, stepwise, omitted);
   }
 
   private double[] values() {
@@ -176,10 +187,11 @@ final class MeterSampler {
     return shown;
   }
 
-  // Most counters by class stay at zero, and would triple the series. A step registry resets them.
+  // Most counters by class or reason stay at zero, and would triple the series. A step registry
+  // resets them.
   private boolean isUnused(Meter meter) {
     return meter instanceof Counter counter
-        && meter.getId().getTag("class") != null
+        && (meter.getId().getTag("class") != null || meter.getId().getTag("reason") != null)
         && !used.contains(meter.getId())
         && counter.count() == 0;
   }
@@ -224,16 +236,21 @@ final class MeterSampler {
 
   private static Source source(Meter meter, String suffix, DoubleSupplier value) {
     Meter.Id id = meter.getId();
+    String event = id.getTag("event");
+    return new Source(
+        new Series(
+            key(id, suffix),
+            !(meter instanceof Gauge),
+            TIMELINE.contains(id.getName()) && (event == null || event.matches(TIMELINE_EVENTS)),
+            id.getTag("peer") == null ? null : key(id.withTag(Tag.of("peer", "removed")), suffix)),
+        value);
+  }
+
+  private static String key(Meter.Id id, String suffix) {
     String tags =
         id.getTags().stream()
             .map(tag -> JsonText.write(tag.getKey()) + ":" + JsonText.write(tag.getValue()))
             .collect(joining(",", "{", "}"));
-    String event = id.getTag("event");
-    return new Source(
-        new Series(
-            "\"name\":" + JsonText.write(id.getName() + suffix) + ",\"tags\":" + tags,
-            !(meter instanceof Gauge),
-            TIMELINE.contains(id.getName()) && (event == null || event.matches(TIMELINE_EVENTS))),
-        value);
+    return "\"name\":" + JsonText.write(id.getName() + suffix) + ",\"tags\":" + tags;
   }
 }

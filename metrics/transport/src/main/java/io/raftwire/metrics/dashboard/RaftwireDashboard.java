@@ -53,7 +53,7 @@ import reactor.netty.http.server.HttpServerRoutes;
  * arrived for 3 s. A partition that a {@code FaultyTransport} injects is shown as {@code cut} or
  * {@code one-way}, although the connections stay open. The messages that it drops on arrival still
  * count as received. Durations are means per second. A second without a sample is a gap in the
- * charts.
+ * charts of gauges, and has the mean rate in those of counters. The totals include removed peers.
  *
  * <p>Thread-safe. Its threads are daemons, so it does not keep the JVM alive.
  */

@@ -23,7 +23,7 @@ final class SampleHistory {
   static final int CHANGES = 200;
 
   private static final long PERIOD_MILLIS = 1000;
-  private static final Reading MISSED = new Reading(List.of(), new double[0], false, 0);
+  private static final Reading MISSED = new Reading(List.of(), new double[0], Map.of(), false, 0);
 
   private record Sample(long millis, Reading reading) {}
 
@@ -95,19 +95,19 @@ final class SampleHistory {
     for (int column = latest.size() - 1; column >= 0; column--) {
       Reading reading = latest.get(column).reading();
       for (int i = 0; i < reading.values().length; i++) {
-        double[] row = rows.get(reading.series().get(i));
-        if (row == null && rows.size() < MeterSampler.MAX_SERIES) {
-          row = new double[latest.size()];
-          Arrays.fill(row, Double.NaN);
-          rows.put(reading.series().get(i), row);
-        }
-        if (row != null) {
-          row[column] = reading.values()[i];
-        }
+        row(rows, reading.series().get(i), latest.size())[column] = reading.values()[i];
+      }
+      for (Map.Entry<Series, Double> gone : reading.gone().entrySet()) {
+        row(rows, gone.getKey(), latest.size())[column] = gone.getValue();
       }
     }
+    Reading last = latest.isEmpty() ? MISSED : samples.getLast().reading();
     StringJoiner series = new StringJoiner(",", "[", "]");
-    rows.forEach((one, row) -> series.add("{" + one.key() + ",\"values\":" + values(row) + "}"));
+    rows.forEach(
+        (one, row) -> {
+          String gone = last.gone().containsKey(one) ? ",\"gone\":true" : "";
+          series.add("{" + one.key() + gone + ",\"values\":" + values(row) + "}");
+        });
     long since = count == SAMPLES || latest.isEmpty() ? 0 : latest.get(0).millis();
     StringJoiner listed = new StringJoiner(",", "[", "]");
     for (Change change : changes) {
@@ -121,17 +121,29 @@ final class SampleHistory {
                     number(change.to())));
       }
     }
-    Sample last = samples.peekLast();
     return ("{\"run\":%s,\"origin\":%s,\"stepwise\":%s,\"omitted\":%s,"
             + "\"times\":%s,\"series\":%s,\"changes\":%s}")
         .formatted(
             run,
             originMillis,
-            last != null && last.reading().stepwise(),
-            last == null ? 0 : last.reading().omitted(),
+            last.stepwise(),
+            last.omitted(),
             latest.stream().map(Sample::millis).toList(),
             series,
             listed);
+  }
+
+  /** Returns the row of a series. One that exceeds the limit is not kept. */
+  private static double[] row(Map<Series, double[]> rows, Series series, int length) {
+    double[] row = rows.get(series);
+    if (row == null) {
+      row = new double[length];
+      Arrays.fill(row, Double.NaN);
+      if (rows.size() < MeterSampler.MAX_SERIES) {
+        rows.put(series, row);
+      }
+    }
+    return row;
   }
 
   /** Most series are constant, and those are written as a single value. */

@@ -13,7 +13,8 @@ const FONT = '11px system-ui, sans-serif';
 
 const css = name => getComputedStyle(document.documentElement).getPropertyValue(name);
 
-const colorName = color => (typeof color === 'string' ? `--${color}` : `--line-${color % COLORS}`);
+export const colorName = color =>
+  typeof color === 'string' ? `--${color}` : `--line-${color % COLORS}`;
 
 export class Chart {
   #format;
@@ -24,6 +25,7 @@ export class Chart {
   #shape = '';
   #lines = [];
   #range = [0, 1];
+  #isLive = true;
   #legend = make('ul', {class: 'legend'});
   #time = make('span', {class: 'muted'});
   #box;
@@ -57,9 +59,11 @@ export class Chart {
 
   /**
    * Draws lines of {label, title, values, color, now}. The times are in seconds, a color is a
-   * number or a tone, and `now` replaces the latest value in the legend.
+   * number or a tone, and `now` replaces the latest value in the legend. Data that is not live has
+   * no current value.
    */
-  show(times, span, lines) {
+  show(times, span, lines, isLive = true) {
+    this.#isLive = isLive;
     // If there are more lines than colors, the largest are drawn.
     const weight = line => line.values.reduce((sum, value) => sum + value, 0);
     const largest =
@@ -185,14 +189,9 @@ export class Chart {
         if (!values) return;
         item.className = 'key';
         item.style.setProperty('--color', `var(${color})`);
-        set(
-          item.lastChild,
-          this.#format(
-            index === null
-              ? (now ?? values.slice(-RECENT_SAMPLES).findLast(value => value !== null))
-              : values[index],
-          ),
-        );
+        const latest = now ?? values.slice(-RECENT_SAMPLES).findLast(value => value !== null);
+        const current = this.#isLive ? latest : null;
+        set(item.lastChild, this.#format(index === null ? current : values[index]));
       },
     );
   }

@@ -26,14 +26,14 @@ export function clients() {
   return section(
     'Clients',
     // The counters stay after the port has closed.
-    ({meters}) => meters.now('raftwire.client.limit') !== null,
+    ({meters}) => meters.last('raftwire.client.limit') !== null,
     grid(
       'halves',
       grid(
         'quarters',
         tile('client-requests', 'Requests', ({meters}) => ({
           value: perSecond(meters.rate(REQUESTS)),
-          detail: `${count(meters.now(REQUESTS) - meters.now(REQUESTS, {status: 'ok'}))} of ${count(meters.now(REQUESTS))} failed`,
+          detail: `${count(meters.last(REQUESTS) - meters.last(REQUESTS, {status: 'ok'}))} of ${count(meters.last(REQUESTS))} failed`,
         })),
         use('connections', 'Connections', count),
         use('watches', 'Watches', count),

@@ -12,6 +12,7 @@ import {merge} from './meters.js';
 import {choice, section} from './parts.js';
 import {queues} from './queues-section.js';
 import {node} from './raft-section.js';
+import {loadSettings, saveSettings} from './settings.js';
 import {traffic} from './traffic-section.js';
 import {verdict} from './verdict.js';
 import {roleOf, viewOf} from './view.js';
@@ -48,9 +49,10 @@ function noticeOf(state, data) {
  * decorateLink(row, id).
  */
 export function start(extension = {}) {
-  const settings = {source: '', split: 'peer', span: 300};
+  const settings = loadSettings();
   const select = name => value => {
     settings[name] = value;
+    saveSettings(settings);
     draw();
   };
   const title = extension.title ?? 'Raftwire';
@@ -58,7 +60,7 @@ export function start(extension = {}) {
   const role = make('span', {id: 'role', class: 'chip', hidden: ''});
   const live = make('span', {id: 'live', class: 'chip', 'data-state': 'connecting'}, 'connecting');
   const headline = make('p', {id: 'verdict', role: 'status'});
-  const source = make('select', {'aria-label': 'Source', hidden: ''});
+  const source = make('select', {'aria-label': 'Source', autocomplete: 'off', hidden: ''});
   const notice = make('p', {id: 'notice', class: 'notice', hidden: ''});
   source.addEventListener('change', () => select('source')(source.value));
   document.querySelector('main').before(
@@ -81,6 +83,7 @@ export function start(extension = {}) {
             ['channel', 'By channel'],
             ['class', 'By class'],
           ],
+          settings.split,
           select('split'),
         ),
         choice(
@@ -90,6 +93,7 @@ export function start(extension = {}) {
             [300, '5 min'],
             [60, '1 min'],
           ],
+          settings.span,
           select('span'),
         ),
       ),
@@ -120,9 +124,15 @@ export function start(extension = {}) {
 
   function draw() {
     if (!data?.times.length) return;
-    view = viewOf(data, cluster, settings, extension);
+    const isLive = connection() === 'live';
+    // The last reports would show members as ready, and links as busy.
+    if (!isLive) cluster.update([]);
+    view = viewOf(data, cluster, settings, extension, isLive);
+    saveSettings(settings);
     showStatus();
-    const {meters, local} = view;
+    // A missing link or leader is ordinary while members join or restart, so the verdict decides.
+    view.alarm = headline.dataset.tone === 'bad' ? 'bad' : 'warn';
+    const {meters} = view;
     const kind = view.isHost ? 'host' : view.isNode ? 'node' : 'transport';
     if (root.dataset.kind !== kind) {
       root.dataset.kind = kind;
@@ -130,15 +140,7 @@ export function start(extension = {}) {
       root.replaceChildren(...parts.map(part => part.element));
     }
     parts.forEach(part => part.show(view));
-    // No meter names the member of a transport or a host, but its report does.
-    const reporter = meters.sources.length ? undefined : cluster.local;
-    set(name, local ? view.nameOf(local) : reporter ? `${kind} ${view.nameOf(reporter)}` : kind);
-    name.title = local ?? reporter ?? '';
-    document.title = `${name.textContent} · ${title}`;
-    role.hidden = kind !== 'node';
-    role.dataset.state =
-      meters.now('raftwire.node.ready') === 1 ? roleOf(view, local) : 'not ready';
-    set(role, role.dataset.state);
+    if (isLive) showMember(kind);
     source.hidden = !meters.sources.length;
     rows(
       source,
@@ -150,9 +152,26 @@ export function start(extension = {}) {
     source.value = meters.source;
   }
 
-  function showStatus() {
+  function showMember(kind) {
+    const {meters, local} = view;
+    // No meter names the member of a transport or a host, but its report does.
+    const reporter = meters.sources.length ? undefined : cluster.local;
+    set(name, local ? view.nameOf(local) : reporter ? `${kind} ${view.nameOf(reporter)}` : kind);
+    name.title = local ?? reporter ?? '';
+    document.title = `${name.textContent} · ${title}`;
+    const isReady = meters.now('raftwire.node.ready') === 1;
+    set(role, isReady ? roleOf(view, local) : 'not ready');
+    role.dataset.state = isReady || view.alarm === 'bad' ? role.textContent : 'behind';
+  }
+
+  function connection() {
     const isStale = performance.now() - freshAt > STALE_MILLIS;
-    const state = !reachable ? 'lost' : !data ? 'connecting' : isStale ? 'stale' : 'live';
+    return !reachable ? 'lost' : !data ? 'connecting' : isStale ? 'stale' : 'live';
+  }
+
+  function showStatus() {
+    const state = connection();
+    role.hidden = state !== 'live' || !view?.isNode;
     // If the verdict fails, the previous one must not stay.
     let line = verdict(null, 'stale');
     try {
@@ -195,7 +214,7 @@ export function start(extension = {}) {
         () => false,
       );
     setTimeout(poll, 1000);
-    if (reachable && !isPaused) draw();
+    if (!isPaused) draw();
   }
 
   matchMedia('(prefers-color-scheme: dark)').addEventListener('change', draw);

@@ -19,7 +19,7 @@ export function host(extension) {
   const number = (id, title, name, detail, tone) =>
     tile(id, title, view => {
       const value = gauge(view, name);
-      return {value: count(value), detail, tone: value > 0 && tone};
+      return {value: count(value), detail, tone: value > 0 && tone?.(view)};
     });
   const busiest = (title, direction) =>
     card(
@@ -59,10 +59,10 @@ export function host(extension) {
         'Without a leader',
         'raftwire.host.leaderless.groups',
         'as seen from here',
-        'bad',
+        view => view.alarm,
       ),
       number('quiescent', 'Quiescent', 'raftwire.host.quiescent.groups', 'send no heartbeats'),
-      number('failed', 'Failed', 'raftwire.host.failed.groups', 'stopped by an error', 'bad'),
+      number('failed', 'Failed', 'raftwire.host.failed.groups', 'stopped by an error', () => 'bad'),
       pending(),
     ),
     grid(

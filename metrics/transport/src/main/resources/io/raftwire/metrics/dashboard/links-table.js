@@ -58,7 +58,7 @@ function rowsOf(view, link) {
   const total = (wire, tags) =>
     tags.channel === 'snapshot' && inTransit(wire)
       ? 'in transit'
-      : bytes(meters.now(wire, {...SERVICE, ...tags}));
+      : bytes(meters.last(wire, {...SERVICE, ...tags}));
   const numbers = tags => [
     ...[SENT, RECEIVED].map(wire => bytesPerSecond(wireRates(view, wire, tags).now)),
     ...[SENT, RECEIVED].map(wire => total(wire, tags)),
@@ -66,7 +66,7 @@ function rowsOf(view, link) {
   ];
   const channels = [...CHANNELS.keys()]
     .map(channel => ({...filter, channel}))
-    .filter(tags => [SENT, RECEIVED, QUEUED].some(name => meters.now(name, tags) > 0));
+    .filter(tags => [SENT, RECEIVED, QUEUED].some(name => meters.last(name, tags) > 0));
   return [
     {key, kind: 'peer', peer, state, cells: [label, state, ...numbers(filter), seconds(rtt)]},
     ...channels.map(tags => ({

@@ -5,11 +5,19 @@
 //   run       changes when the process restarts
 //   origin    the wall time of the time 0; all times are in milliseconds
 //   times     the times of the samples; one that was missed has no values
-//   series    [{name, tags, values}]: a value per sample, or one if all are equal; null is unknown
+//   series    [{name, tags, values, gone}]: a value per sample, or one if all are equal; null is
+//             unknown. A total whose counter has left the registry is `gone`; see Totals.java
 //   changes   [{name, tags, time, from, to}], for the timeline
-//   stepwise  whether counters have a value only once per step of the registry
+//   stepwise  whether counters advance only once per step of the registry
 //   omitted   the number of series that exceed the server's limit
 
+import {RECEIVED, SENT} from './names.js';
+
+/** The value of the tag `peer` for the sum of the peers that were removed long ago. */
+export const REMOVED = 'removed';
+
+// A restore or a force adds at least this to the log's index.
+const INDEX_JUMP = 2 ** 32;
 const SAMPLES = 301;
 const CHANGES = 200;
 const OWN_TAGS = [
@@ -64,15 +72,18 @@ export const add = (one, other) => (one === null ? other : one + (other ?? 0));
 export class Meters {
   #byName = new Map();
   #sampled;
+  #isLive;
+  #stepEnds = [];
 
   /**
    * Several transports or nodes in one registry are sources; they differ in tags that the
-   * application has added. Without a `source`, the queries cover all of them.
+   * application has added. Without a `source`, the queries cover all of them. Unless the data is
+   * live, the current values and rates are unknown.
    */
-  constructor(data, source) {
+  constructor(data, source, isLive = true) {
     const all = [...data.series.values()];
     const traffic = all.filter(
-      one => one.name === 'raftwire.sent.wire.bytes' || one.name === 'raftwire.node.ready',
+      one => !one.gone && (one.name === SENT || one.name === 'raftwire.node.ready'),
     );
     const keys = [...new Set(traffic.flatMap(one => Object.keys(one.tags)))].filter(
       key =>
@@ -84,7 +95,7 @@ export class Meters {
       ...one,
       tags: {
         ...one.tags,
-        ...(one.tags.channel === 'client' && {peer: 'clients'}),
+        ...(one.tags.channel === 'client' && one.tags.peer !== REMOVED && {peer: 'clients'}),
         source: keys
           .filter(key => key in one.tags)
           .map(key => `${key} ${one.tags[key]}`)
@@ -93,6 +104,7 @@ export class Meters {
     });
     this.data = data;
     this.#sampled = data.times.map((time, i) => all.some(one => one.values[i] !== null));
+    this.#isLive = isLive;
     this.sources = [...new Set(traffic.map(one => label(one).tags.source))].filter(Boolean).sort();
     // The members and the leader of several nodes cannot be added up.
     this.summable = traffic.filter(one => one.name === 'raftwire.node.ready').length <= 1;
@@ -122,7 +134,7 @@ export class Meters {
     const found = new Map(
       names
         .flatMap(name => this.find(name, filter))
-        .filter(one => this.#latest(one) !== null)
+        .filter(one => !one.gone && one.values.at(-1) !== null)
         .map(one => [
           tags.map(tag => one.tags[tag]).join('\n'),
           Object.fromEntries(tags.map(tag => [tag, one.tags[tag]])),
@@ -133,15 +145,16 @@ export class Meters {
       .map(key => found.get(key));
   }
 
-  #latest({values}) {
-    return (this.data.stepwise ? values.findLast(value => value !== null) : values.at(-1)) ?? null;
+  /** Returns the sum at the latest sample, or null if there is no such meter. */
+  last(name, filter) {
+    return this.find(name, filter)
+      .map(one => one.values.at(-1))
+      .reduce(add, null);
   }
 
-  /** Returns the current sum, or null if there is no such meter. */
+  /** Returns the current sum, or null if it is unknown. */
   now(name, filter) {
-    return this.find(name, filter)
-      .map(one => this.#latest(one))
-      .reduce(add, null);
+    return this.#isLive ? this.last(name, filter) : null;
   }
 
   /** Returns the sum at each sample. */
@@ -149,19 +162,33 @@ export class Meters {
     return this.#sum(this.find(name, filter).map(one => one.values));
   }
 
-  /** Returns the increase of counters per second, at each sample. */
+  /**
+   * Returns the increase of counters per second, at each sample. Each rate holds since the sample
+   * before, so together they add up to the increase of the counters.
+   */
   rates(name, filter) {
-    return this.#sum(this.find(name, filter).map(one => (one.rates ??= this.#rates(one.values))));
+    // The sum of the removed peers grows by what they sent long ago.
+    const counters = this.find(name, filter).filter(one => one.tags.peer !== REMOVED);
+    return this.#sum(counters.map(one => (one.rates ??= this.#rates(one.values, increaseOf))));
   }
 
   /**
-   * Returns the rates of a log index. A node starts at the index that it has recovered, which is
-   * not throughput.
+   * Returns the rates of a log index. They are unknown where it jumps: while the member recovers its
+   * log or catches up, when it installs a snapshot, and after a restore or a force.
    */
   advance(name) {
-    const values = this.values(name);
-    const started = i => !this.data.stepwise && !(values[i - 1] > 0 && values[i] >= values[i - 1]);
-    return this.rates(name).map((rate, i) => (rate && started(i) ? null : rate));
+    const index = this.values(name);
+    const ready = this.values('raftwire.node.ready');
+    const snapshots = this.values(RECEIVED, {channel: 'snapshot'});
+    let installs = false;
+    return this.#rates(index, (values, from, to) => {
+      installs ||= snapshots[to] > snapshots[from];
+      const entries = values[to] - values[from];
+      if (entries === 0) return 0;
+      const jumps = installs || !values[from] || entries < 0 || entries >= INDEX_JUMP;
+      installs = false;
+      return jumps || ready.slice(from, to + 1).includes(0) ? null : entries;
+    });
   }
 
   /** Returns the current rate, averaged over three samples so that the number is readable. */
@@ -170,6 +197,7 @@ export class Meters {
   }
 
   current(rates) {
+    if (!this.#isLive) return null;
     const latest = (this.data.stepwise ? rates : rates.slice(-3))
       .filter(rate => rate !== null)
       .slice(-3);
@@ -182,28 +210,48 @@ export class Meters {
    */
   means(name, filter) {
     const counts = this.rates(name + '.count', filter);
-    return this.rates(name + '.sum', filter).map((sum, i) => (counts[i] ? sum / counts[i] : null));
+    return this.rates(name + '.sum', filter).map((sum, i) =>
+      counts[i] && this.#sampled[i] ? sum / counts[i] : null,
+    );
   }
 
   #sum(rows) {
     return this.data.times.map((time, i) => rows.reduce((sum, row) => add(sum, row[i]), null));
   }
 
-  #rates(values) {
+  /** Spreads each increase over the time since the last reading, also if samples were missed. */
+  #rates(values, increase) {
     const {times, stepwise} = this.data;
     const rates = values.map(() => null);
+    let from = -1;
     let previous = -1;
-    values.forEach((value, i) => {
-      if (value === null) return;
-      const from = stepwise ? previous : i - 1;
-      // A counter that appears, or decreases, has started at 0. After a gap, it is unknown when it
-      // has increased.
-      const known = values[from] != null || (previous < 0 && this.#sampled[from]);
-      const increase = value >= values[from] ? value - values[from] : value;
-      if (known) rates.fill((1000 * increase) / (times[i] - times[from]), from + 1, i + 1);
-      previous = i;
+    values.forEach((value, to) => {
+      if (!this.#sampled[to]) return;
+      // The first step of a full history has begun before it.
+      const isReading =
+        !stepwise ||
+        (previous < 0
+          ? times.length < SAMPLES
+          : value > values[previous] || this.#endsStep(previous, to));
+      previous = to;
+      if (!isReading) return;
+      const amount = value === null || from < 0 ? null : increase(values, from, to);
+      if (amount !== null)
+        rates.fill((1000 * amount) / (times[to] - times[from]), from + 1, to + 1);
+      from = to;
     });
-    // The rate of a step would otherwise cover a gap.
-    return rates.map((rate, i) => (this.#sampled[i] ? rate : null));
+    return rates;
   }
+
+  /** A step registry does not reveal when a step ends, but some bytes have been counted then. */
+  #endsStep(from, to) {
+    const counted = wire =>
+      this.find(wire).some(({tags, values}) => tags.peer !== REMOVED && values[to] > values[from]);
+    return (this.#stepEnds[to] ??= counted(SENT) || counted(RECEIVED));
+  }
+}
+
+/** A counter that appears, or decreases, has started at 0. */
+function increaseOf(values, from, to) {
+  return values[to] >= values[from] ? values[to] - values[from] : values[to];
 }

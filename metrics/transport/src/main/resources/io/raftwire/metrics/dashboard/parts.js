@@ -42,7 +42,10 @@ export function tile(id, title, read) {
 
 export function chart(title, format, lines, options) {
   const drawn = new Chart(title, format, options);
-  return {element: drawn.element, show: view => drawn.show(view.times, view.span, lines(view))};
+  return {
+    element: drawn.element,
+    show: view => drawn.show(view.times, view.span, lines(view), view.isLive),
+  };
 }
 
 /**
@@ -90,12 +93,19 @@ export function table(id, headings, empty, read, decorate = () => {}) {
 }
 
 /** Radio buttons that select one of the page's settings. */
-export function choice(name, label, options, onChange) {
-  const inputs = options.map(([value, text], i) =>
+export function choice(name, label, options, selected, onChange) {
+  const inputs = options.map(([value, text]) =>
     make(
       'label',
       {},
-      make('input', {type: 'radio', name, value, ...(i === 0 && {checked: ''})}),
+      // After Back, the browser would otherwise restore a button without an event.
+      make('input', {
+        type: 'radio',
+        name,
+        value,
+        autocomplete: 'off',
+        ...(String(value) === String(selected) && {checked: ''}),
+      }),
       text,
     ),
   );

@@ -3,7 +3,6 @@
 
 import {make} from './dom.js';
 import {bytes, count, perSecond, seconds} from './format.js';
-import {CLASSES} from './glossary.js';
 import {DROPPED, HARMFUL, QUEUED} from './names.js';
 import {chart, grid, group, section, table} from './parts.js';
 import {rateLine, recorded, split} from './traffic.js';
@@ -23,11 +22,11 @@ export function queues() {
         [
           {label: 'sent', ...rateLine(meters, 'raftwire.sent.messages')},
           {label: 'received', color: 1, ...rateLine(meters, 'raftwire.received.messages')},
-          ...(meters.now(DROPPED) > 0
+          ...(meters.last(DROPPED) > 0
             ? [
                 {
                   label: 'dropped',
-                  color: meters.now(DROPPED, HARMFUL) > 0 ? 'warn' : 9,
+                  color: meters.rates(DROPPED, HARMFUL).some(rate => rate > 0) ? 'warn' : 9,
                   ...rateLine(meters, DROPPED),
                 },
               ]
@@ -49,28 +48,25 @@ export function queues() {
         {sparse: true},
       ),
       group(make('div', {class: 'card rest'}, make('h3', {}, 'Dropped messages')), [
-        table(
-          'drops',
-          ['Reason', 'Peer', 'Class', 'Rate', 'Total'],
-          'No drop was recorded.',
-          ({meters, nameOf, byPeer}) =>
-            meters
-              .groups([DROPPED], ['reason', 'peer', 'class'])
-              .filter(tags => meters.now(DROPPED, tags) > 0)
-              .sort(byPeer)
-              .map(tags => ({
-                key: JSON.stringify(tags),
-                cells: [
-                  tags.reason,
-                  nameOf(tags.peer),
-                  tags.class,
-                  perSecond(meters.rate(DROPPED, tags)),
-                  count(meters.now(DROPPED, tags)),
-                ],
-              })),
-          (row, {cells}) => (row.cells[2].title = CLASSES.get(cells[2]) ?? ''),
-        ),
+        table('drops', ['Reason', 'Peer', 'Rate', 'Total'], 'No drop was recorded.', dropRows),
       ]),
     ),
   );
+}
+
+/** Includes the removed peers, so that the rows add up to the total of the tile. */
+function dropRows({meters, nameOf, byPeer}) {
+  const counters = meters.find(DROPPED).filter(({values}) => values.at(-1) > 0);
+  return [...Map.groupBy(counters, ({tags}) => `${tags.reason} ${tags.peer}`)]
+    .map(([key, [{tags}]]) => ({key, reason: tags.reason, peer: tags.peer}))
+    .sort((a, b) => byPeer(a, b) || a.key.localeCompare(b.key))
+    .map(({key, ...tags}) => ({
+      key,
+      cells: [
+        tags.reason,
+        nameOf(tags.peer),
+        perSecond(meters.rate(DROPPED, tags)),
+        count(meters.last(DROPPED, tags)),
+      ],
+    }));
 }

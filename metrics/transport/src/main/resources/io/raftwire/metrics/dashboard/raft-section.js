@@ -15,20 +15,23 @@ export function node(extension) {
   return section(
     'Raft',
     view => view.isNode,
-    grid('narrow-wide', card('Links of this member', membersGraph()), linksTable(extension)),
+    grid(
+      'narrow-wide',
+      only(view => view.isLive, card('Links of this member', membersGraph())),
+      linksTable(extension),
+    ),
     grid(
       'fitted',
-      tile('leader', 'Leader', ({meters, local, leader, nameOf}) => ({
-        value: leader ? nameOf(leader) : local ? 'none' : '–',
+      tile('leader', 'Leader', ({meters, local, leader, nameOf, isLive, alarm}) => ({
+        value: !isLive ? '–' : leader ? nameOf(leader) : local ? 'none' : '–',
         detail: `term ${count(meters.now('raftwire.node.term'))}`,
-        tone: local && !leader && 'bad',
+        tone: isLive && local && !leader && alarm,
       })),
-      tile('commit', 'Committed entries', ({meters}) => {
+      tile('commit', 'Commit index', ({meters}) => {
         const committed = meters.now(COMMITTED);
-        return {
-          value: count(committed),
-          detail: `${count(Math.max(0, committed - meters.now('etcd.server.proposals.applied')))} not applied yet`,
-        };
+        const waiting =
+          committed && Math.max(0, committed - meters.now('etcd.server.proposals.applied'));
+        return {value: count(committed), detail: `${count(waiting)} not applied yet`};
       }),
       only(view => !view.isDriver, pending()),
       only(
@@ -95,17 +98,17 @@ export function raftCharts() {
     });
   return grid(
     'thirds',
-    chart('Proposals', perSecond, ({meters, isHost}) =>
+    chart('Proposals', perSecond, ({meters}) =>
       [
         {
           label: 'committed entries',
-          values: isHost ? meters.rates(COMMITTED) : meters.advance(COMMITTED),
+          values: meters.advance(COMMITTED),
         },
         ...[
           ['local', 1, 'raftwire.node.proposal.duration.count'],
-          ['failed', 'bad', 'etcd.server.proposals.failed'],
+          ['failed', 'warn', 'etcd.server.proposals.failed'],
         ]
-          .filter(([, , name]) => meters.now(name) > 0)
+          .filter(([, , name]) => meters.last(name) > 0)
           .map(([label, color, name]) => ({label, color, values: meters.rates(name)})),
       ].filter(recorded),
     ),
@@ -130,5 +133,5 @@ export function raftCharts() {
 export const pending = () =>
   tile('pending', 'Pending proposals', ({meters}) => ({
     value: count(meters.now('etcd.server.proposals.pending')),
-    detail: `${count(meters.now('etcd.server.proposals.failed'))} failed in total`,
+    detail: `${count(meters.last('etcd.server.proposals.failed'))} failed in total`,
   }));

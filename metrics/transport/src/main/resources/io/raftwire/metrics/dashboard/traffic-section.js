@@ -1,21 +1,23 @@
 // Copyright 2026 The Raftwire Authors. SPDX-License-Identifier: Apache-2.0
 // The section about this member's traffic.
 
+import {colorName} from './chart.js';
+import {make, rows, set} from './dom.js';
 import {bytes, bytesPerSecond, count, perSecond, plural} from './format.js';
 import {CHANNELS, CLASSES} from './glossary.js';
 import {DROPPED, HARMFUL, QUEUED, RECEIVED, SAVED, SENT, SERVICE} from './names.js';
 import {card, chart, grid, note, only, section, table, tile} from './parts.js';
-import {compresses, trafficLines, wireRates} from './traffic.js';
+import {compresses, shownLinks, trafficLines, wireRates} from './traffic.js';
 
 export function traffic() {
   const total = name => view => {
     const {meters} = view;
     const saved =
-      name === SENT && meters.now(SAVED) > 0 ? `, ${bytes(meters.now(SAVED))} saved` : '';
+      name === SENT && meters.last(SAVED) > 0 ? `, ${bytes(meters.last(SAVED))} saved` : '';
     return {
       value: bytesPerSecond(wireRates(view, name).now),
-      detail: `${bytes(meters.now(name, SERVICE))} in total${saved}`,
-      exact: `${count(meters.now(name, SERVICE))} bytes in total`,
+      detail: `${bytes(meters.last(name, SERVICE))} in total${saved}`,
+      exact: `${count(meters.last(name, SERVICE))} bytes in total`,
     };
   };
   const parts = view => {
@@ -26,7 +28,11 @@ export function traffic() {
         ? [
             {
               key: name,
-              cells: [name, ...lines.map(line => bytesPerSecond(line ? line.now : 0)), explanation],
+              cells: [
+                name,
+                ...lines.map(line => bytesPerSecond(line ? line.now : view.isLive ? 0 : null)),
+                explanation,
+              ],
             },
           ]
         : [];
@@ -63,45 +69,28 @@ export function traffic() {
           tone: pressure && 'warn',
         };
       }),
-      tile('dropped', 'Dropped', ({meters}) => {
-        // The samples leave out a counter with a class until its first increment.
-        const none = meters.now(DROPPED) === null && meters.now(SENT) !== null;
-        const [rate, all] = none ? [0, 0] : [meters.rate(DROPPED), meters.now(DROPPED)];
+      tile('dropped', 'Dropped', ({meters, isLive}) => {
+        // The samples leave out a counter with a reason until its first increment.
+        const none = meters.last(DROPPED) === null && meters.last(SENT) !== null;
+        const rate = none && isLive ? 0 : meters.rate(DROPPED);
+        const all = none ? 0 : meters.last(DROPPED);
         return {
           value: perSecond(rate),
           detail: `${count(all)} in total`,
           tone: meters.rate(DROPPED, HARMFUL) > 0 && 'warn',
         };
       }),
-      tile('peers', "This member's links", ({links}) => {
-        const peers = links.filter(link => link.state !== 'not a peer');
-        const down = peers.filter(link => link.state !== 'connected');
-        return {
-          value: peers.length
-            ? `${peers.filter(link => ['connected', 'silent'].includes(link.state)).length} of ${peers.length}`
-            : '–',
-          detail:
-            down.length === 1
-              ? `${down[0].label} is ${down[0].state}`
-              : down.length
-                ? [...new Set(down.map(link => link.state))]
-                    .map(state => `${down.filter(link => link.state === state).length} ${state}`)
-                    .join(', ')
-                : peers.length
-                  ? 'connected'
-                  : '',
-          tone: down.length && 'bad',
-        };
-      }),
+      tile('peers', "This member's links", describeLinks),
     ),
     grid(
-      'halves',
+      'traffic',
+      card('Bytes by peer', bytesByPeer()),
       chart('Bytes sent', bytesPerSecond, view => trafficLines(view, SENT), {
-        height: 180,
+        height: 200,
         stacked: true,
       }),
       chart('Bytes received', bytesPerSecond, view => trafficLines(view, RECEIVED), {
-        height: 180,
+        height: 200,
         stacked: true,
       }),
     ),
@@ -120,4 +109,50 @@ export function traffic() {
       ),
     ),
   );
+}
+
+function describeLinks({links, isLive, alarm}) {
+  const peers = links.filter(link => link.isPeer);
+  if (!peers.length || !isLive) return {value: '–'};
+  const open = peers.filter(link => ['connected', 'silent'].includes(link.state));
+  const down = peers.filter(link => link.state !== 'connected');
+  const counts = [...Map.groupBy(down, link => link.state)].map(
+    ([state, some]) => `${some.length} ${state}`,
+  );
+  return {
+    value: `${open.length} of ${peers.length}`,
+    detail:
+      down.length === 1 ? `${down[0].label} is ${down[0].state}` : counts.join(', ') || 'connected',
+    tone: down.length && alarm,
+  };
+}
+
+/** The rate and the total to and from each peer. It is narrow enough for a phone. */
+function bytesByPeer() {
+  const head = ['Peer', 'Sent, total', 'Received, total'].map(text =>
+    make('th', {scope: 'col'}, text),
+  );
+  const body = make('tbody');
+  const cell = (tag, attributes) => make(tag, attributes, make('b'), make('span'));
+  const fill = (element, ...texts) => texts.forEach((text, i) => set(element.children[i], text));
+  return {
+    element: make('table', {id: 'bytes'}, make('thead', {}, make('tr', {}, ...head)), body),
+    show(view) {
+      rows(
+        body,
+        shownLinks(view),
+        ({filter}) => `${filter.source} ${filter.peer}`,
+        () => make('tr', {}, cell('th', {scope: 'row'}), cell('td'), cell('td')),
+        (row, {label, state, color, filter}) => {
+          row.dataset.state = state;
+          row.style.setProperty('--color', `var(${colorName(color)})`);
+          fill(row.cells[0], label, state);
+          [SENT, RECEIVED].forEach((wire, i) => {
+            const rate = bytesPerSecond(wireRates(view, wire, filter).now);
+            fill(row.cells[i + 1], rate, bytes(view.meters.last(wire, {...filter, ...SERVICE})));
+          });
+        },
+      );
+    },
+  };
 }

@@ -19,11 +19,14 @@ import io.raftwire.MemberId;
 import io.raftwire.metrics.internal.report.Reports;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** From the meters of a registry to the JSON that the page reads. */
 class SampleHistoryTest {
@@ -117,7 +120,38 @@ class SampleHistoryTest {
       sample(sampler);
     }
     assertThat(json(5).path("stepwise").asBoolean()).isTrue();
-    assertThat(json(5).at("/series/0/values")).hasToString("[0,5,null,12,null]");
+    assertThat(json(5).at("/series/0/values")).hasToString("[0,5,5,12,12]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theTotalOutlastsTheCountersOfRemovedPeers(boolean stepwise) throws IOException {
+    MeterRegistry registry = stepwise ? stepRegistry() : new SimpleMeterRegistry();
+    MeterSampler sampler = new MeterSampler(registry);
+    Random random = new Random(7);
+    long sent = 0;
+    for (int second = 1; second <= 2000; second++) {
+      // Some peers return soon, some after their total has joined that of all removed ones.
+      if (second % 10 == 0) {
+        Counter counter = registry.counter(SENT, "peer", "" + random.nextInt(30));
+        counter.increment(second);
+        sent += second;
+        clock.addSeconds(60);
+        sample(sampler);
+        registry.remove(counter);
+      }
+      sample(sampler);
+      assertThat(json(1).findValues("values").stream().mapToLong(JsonNode::asLong).sum())
+          .isEqualTo(sent);
+    }
+    assertThat(json(1).findValuesAsText("peer")).contains("removed").hasSizeGreaterThan(1);
+    assertThat(json(1).path("series")).allMatch(series -> series.path("gone").asBoolean());
+
+    for (int i = 0; i < SampleHistory.SAMPLES; i++) {
+      sample(sampler);
+    }
+    assertThat(json(1).findValuesAsText("peer")).containsExactly("removed");
+    assertThat(json(1).at("/series/0/values").asLong()).isEqualTo(sent);
   }
 
   @Test

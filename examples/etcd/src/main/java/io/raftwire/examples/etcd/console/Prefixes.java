@@ -42,11 +42,15 @@ final class Prefixes {
           ByteString first = prefix.isEmpty() ? ApiContext.FIRST_KEY : prefix;
           ByteString end = end(prefix);
           store.auth().access().checkRead(context.caller(call), first, end);
+          PrefixesResponse.Builder response =
+              PrefixesResponse.newBuilder()
+                  .setKeys(store.keys().count())
+                  .setRevision(store.keys().revision());
           Count count = new Count(prefix, watches(store, prefix));
           store
               .keys()
               .visit(first, end, (key, revision) -> count.add(key, revision > request.getSince()));
-          return count.result();
+          return count.addTo(response).build();
         });
   }
 
@@ -128,11 +132,10 @@ final class Prefixes {
       }
     }
 
-    PrefixesResponse result() {
+    PrefixesResponse.Builder addTo(PrefixesResponse.Builder response) {
       keep();
-      PrefixesResponse.Builder result = PrefixesResponse.newBuilder().setAllPrefixes(all);
-      busiest.stream().sorted(BY_NAME).forEach(result::addPrefixes);
-      return result.build();
+      busiest.stream().sorted(BY_NAME).forEach(response::addPrefixes);
+      return response.setAllPrefixes(all);
     }
   }
 }

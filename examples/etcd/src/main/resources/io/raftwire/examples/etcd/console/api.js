@@ -4,12 +4,16 @@
 /** The current user; the token is null until login. */
 export const user = {token: null};
 
+export class NoResponse extends Error {}
+
 /** Calls the member's JSON gateway like any other client. */
 export async function post(path, body) {
   const response = await fetch(path, {
     method: 'POST',
     headers: {'Content-Type': 'application/json', ...(user.token && {Authorization: user.token})},
     body: JSON.stringify(body),
+  }).catch(cause => {
+    throw new NoResponse('The member does not respond.', {cause});
   });
   if (response.status === 404 && !response.headers.get('Content-Type')?.includes('json')) {
     throw new Error(

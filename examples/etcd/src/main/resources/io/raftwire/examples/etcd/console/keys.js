@@ -2,18 +2,21 @@
 // The key browser: keys by prefix, and the selected key's value. A key is a string with one
 // character per byte.
 
-import {post, user} from './api.js';
+import {NoResponse, post, user} from './api.js';
 import {by, make, rows, set} from './dashboard/dom.js';
 import {bytes, count} from './dashboard/format.js';
 
 const SHOWN = 64 << 10;
 const PAUSE_MILLIS = 2000;
+// A listing visits each key, so a large store is listed less often.
+const KEYS_PER_MILLI = 20;
 
 let since = 0;
 let auth = false;
 let selected = null;
 let timer = 0;
 let first = true;
+let storedKeys = 0;
 
 const raw = bytes => [...bytes].map(byte => String.fromCharCode(byte)).join('');
 const encoded = text => raw(new TextEncoder().encode(text));
@@ -67,10 +70,8 @@ function row({name, isKey}) {
 
 async function list() {
   const there = prefix();
-  const {prefixes = [], all_prefixes: all = 0} = await post('page/prefixes', {
-    prefix: btoa(there),
-    since: String(since),
-  });
+  const response = await post('page/prefixes', {prefix: btoa(there), since: String(since)});
+  const {prefixes = [], all_prefixes: all = 0} = response;
   if (there !== prefix()) return;
   const found = prefixes.map(one => ({
     name: atob(one.name),
@@ -84,6 +85,8 @@ async function list() {
     return;
   }
   first = false;
+  storedKeys = Number(response.keys ?? 0);
+  set(by('store'), `${count(storedKeys)} at revision ${count(response.revision)}`);
   const max = Math.max(1, ...found.map(one => one.changed));
   by('prefixes').hidden = found.length === 0;
   rows(
@@ -156,7 +159,12 @@ function pretty(text) {
   });
 }
 
-/** Reloads the view and schedules the next reload; slower loads get longer pauses. */
+function hideKeys() {
+  for (const id of ['prefixes', 'more', 'value']) by(id).hidden = true;
+  set(by('store'), '');
+}
+
+/** Reloads the view and schedules the next reload. */
 async function load() {
   clearTimeout(timer);
   const begin = performance.now();
@@ -165,21 +173,23 @@ async function load() {
   let problem = '';
   if (locked) {
     selected = null;
-    by('prefixes').hidden = by('more').hidden = by('value').hidden = true;
+    hideKeys();
   } else if (!document.hidden) {
     try {
       await list();
       await show();
     } catch (error) {
-      problem = error.message;
-      by('prefixes').hidden = by('more').hidden = by('value').hidden = true;
+      // The dashboard reports a member that does not respond.
+      problem = error instanceof NoResponse ? '' : error.message;
+      hideKeys();
       if (/token|auth/.test(problem)) user.token = null;
     }
   }
   by('refused').hidden = !problem;
   set(by('refused'), problem);
   clearTimeout(timer);
-  timer = setTimeout(load, Math.max(PAUSE_MILLIS, 20 * (performance.now() - begin)));
+  const backoff = Math.min(storedKeys / KEYS_PER_MILLI, 20 * (performance.now() - begin));
+  timer = setTimeout(load, Math.max(PAUSE_MILLIS, backoff));
 }
 
 function moved() {

@@ -4,7 +4,6 @@
 import {post, user} from './api.js';
 import {start} from './dashboard/dashboard.js';
 import {by, make, set} from './dashboard/dom.js';
-import {count} from './dashboard/format.js';
 import {showKeys} from './keys.js';
 
 /** The latest response of page/status. It has `cut` only if the member allows faults. */
@@ -56,7 +55,6 @@ async function load() {
       JSON.stringify([status.names, status.cut]) !== JSON.stringify([json.names, json.cut]);
     status = json;
     revisions = [...revisions, status.revision].slice(-60);
-    set(by('store'), `${count(status.keys)} at revision ${count(status.revision)}`);
     showKeys(status, revisions[0]);
     if (changed) redraw();
   } else if (/user name is empty|auth token/.test(json.message) && user.token === token) {
