@@ -151,8 +151,8 @@ test('a missed sample has the mean rate', () => {
   ];
   const meters = new Meters(samples(series), '');
   deepEqual(meters.rates('old'), [null, 1, 4, 4, 2, 3]);
-  deepEqual(meters.rates('added'), [null, null, 4, 4, 1, 0]);
-  deepEqual(meters.rates('later'), [null, null, null, null, 5, 1]);
+  deepEqual(meters.rates('added'), [null, 0, 4, 4, 1, 0]);
+  deepEqual(meters.rates('later'), [null, 0, 0, 0, 5, 1]);
   deepEqual(meters.values('old'), series[0][2]);
 });
 

@@ -169,7 +169,9 @@ export class Meters {
   rates(name, filter) {
     // The sum of the removed peers grows by what they sent long ago.
     const counters = this.find(name, filter).filter(one => one.tags.peer !== REMOVED);
-    return this.#sum(counters.map(one => (one.rates ??= this.#rates(one.values, increaseOf))));
+    return this.#sum(
+      counters.map(one => (one.rates ??= this.#rates(fromZero(one.values), increaseOf))),
+    );
   }
 
   /**
@@ -251,7 +253,13 @@ export class Meters {
   }
 }
 
-/** A counter that appears, or decreases, has started at 0. */
+/** Before its first sample, a counter has counted nothing. */
+function fromZero(values) {
+  const first = values.findIndex(value => value !== null);
+  return values.map((value, i) => (i < first ? 0 : value));
+}
+
+/** A counter that decreases, or returns, has started at 0. */
 function increaseOf(values, from, to) {
   return values[to] >= values[from] ? values[to] - values[from] : values[to];
 }

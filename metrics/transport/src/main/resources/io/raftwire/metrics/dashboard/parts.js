@@ -60,7 +60,7 @@ export function table(id, headings, empty, read, decorate = () => {}) {
     make('thead', {}, make('tr', {}, ...headings.map(text => make('th', {scope: 'col'}, text)))),
     body,
   );
-  const none = make('p', {class: 'muted'}, empty);
+  const none = make('p', {class: 'muted'});
   const used = new Set();
   return {
     element: make('div', {class: 'scroll', tabindex: 0}, whole, none),
@@ -68,6 +68,7 @@ export function table(id, headings, empty, read, decorate = () => {}) {
       const items = read(view);
       whole.hidden = !items.length;
       none.hidden = !whole.hidden;
+      set(none, view.isLive ? empty : '–');
       rows(
         body,
         items,

@@ -5,7 +5,7 @@ import {make} from './dom.js';
 import {bytes, count, perSecond, seconds} from './format.js';
 import {DROPPED, HARMFUL, QUEUED} from './names.js';
 import {chart, grid, group, section, table} from './parts.js';
-import {rateLine, recorded, split} from './traffic.js';
+import {legendOf, rateLine, recorded, split} from './traffic.js';
 
 export function queues() {
   const means = name => view => split(view, filter => ({values: view.meters.means(name, filter)}));
@@ -38,11 +38,11 @@ export function queues() {
         seconds,
         view =>
           view.links
-            .map(({label, color, filter, rtt}) => ({
-              label,
-              color,
-              now: rtt,
-              values: view.meters.values('raftwire.peer.rtt', filter),
+            .map(link => ({
+              label: legendOf(link),
+              color: link.color,
+              now: link.rtt,
+              values: view.meters.values('raftwire.peer.rtt', link.filter),
             }))
             .filter(recorded),
         {sparse: true},

@@ -129,9 +129,7 @@ function describeLinks({links, isLive, alarm}) {
 
 /** The rate and the total to and from each peer. It is narrow enough for a phone. */
 function bytesByPeer() {
-  const head = ['Peer', 'Sent, total', 'Received, total'].map(text =>
-    make('th', {scope: 'col'}, text),
-  );
+  const head = ['Peer', 'Sent', 'Received'].map(text => make('th', {scope: 'col'}, text));
   const body = make('tbody');
   const cell = (tag, attributes) => make(tag, attributes, make('b'), make('span'));
   const fill = (element, ...texts) => texts.forEach((text, i) => set(element.children[i], text));
@@ -140,7 +138,8 @@ function bytesByPeer() {
     show(view) {
       rows(
         body,
-        shownLinks(view),
+        // Removed peers must not push the others off the first screen.
+        shownLinks(view).toSorted((a, b) => b.isPeer - a.isPeer),
         ({filter}) => `${filter.source} ${filter.peer}`,
         () => make('tr', {}, cell('th', {scope: 'row'}), cell('td'), cell('td')),
         (row, {label, state, color, filter}) => {
@@ -149,7 +148,8 @@ function bytesByPeer() {
           fill(row.cells[0], label, state);
           [SENT, RECEIVED].forEach((wire, i) => {
             const rate = bytesPerSecond(wireRates(view, wire, filter).now);
-            fill(row.cells[i + 1], rate, bytes(view.meters.last(wire, {...filter, ...SERVICE})));
+            const total = bytes(view.meters.last(wire, {...filter, ...SERVICE}));
+            fill(row.cells[i + 1], rate, `${total} total`);
           });
         },
       );

@@ -13,6 +13,8 @@ const MAX_LINES = 10;
 
 export const recorded = line => line.values.some(value => value !== null);
 
+export const legendOf = ({label, state}) => (state === 'removed' ? `${label} (removed)` : label);
+
 export const compresses = ({meters, cluster}) =>
   meters.last(SAVED) > 0 || cluster.reports.some(({links}) => links[cluster.local]?.saved > 0);
 
@@ -40,7 +42,7 @@ export function split(view, read) {
   const lines =
     view.split === 'peer'
       ? shownLinks(view).map(link => ({
-          label: link.label + (link.state === 'removed' ? ' (removed)' : ''),
+          label: legendOf(link),
           color: link.color,
           filter: link.filter,
         }))

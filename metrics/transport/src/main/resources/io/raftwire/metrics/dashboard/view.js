@@ -129,7 +129,7 @@ export function viewOf(data, cluster, settings, extension, isLive = true) {
     stateOf,
     isHost,
     byPeer,
-    clusterIds: [...cluster.ids].sort(byName),
+    clusterIds: isLive ? [...cluster.ids].sort(byName) : members,
     isNode: !isHost && meters.last('raftwire.node.ready') !== null,
     isDriver: meters.last('raftwire.driver.stage.active') !== null,
     split: settings.split,
