@@ -19,10 +19,11 @@ final class PageContent {
   static final List<String> FILES =
       List.of(
           """
-          index.html icon.svg dashboard.css uplot.css uplot.js chart.js clients-section.js colors.js
+          index.html icon.svg dashboard.css uplot.css uplot.js
+          settings.js chart.js clients-section.js colors.js
           cluster-rows.js cluster-section.js cluster.js dashboard.js dom.js format.js
           glossary.js graph.js host-section.js links-table.js main.js matrix.js meters.js
-          names.js parts.js queues-section.js raft-section.js settings.js timeline.js traffic-section.js
+          names.js parts.js queues-section.js raft-section.js timeline.js traffic-section.js
           traffic.js trends.js verdict.js view.js
           """
               .split("\\s+"));

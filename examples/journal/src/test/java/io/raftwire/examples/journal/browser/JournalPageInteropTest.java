@@ -163,7 +163,7 @@ class JournalPageInteropTest {
         .containsText("proposal: ");
 
     members.kill(leader);
-    String down = "Member %d is down; 2 of 3 members are ready, and %d leads";
+    String down = "Member %d is down; 2 of 3 members are ready, and member %d is the leader";
     awaitVerdict(page, now -> down.formatted(leader, now));
     String lost = "Member %d became unreachable".formatted(leader);
     assertThat(page.locator("#timeline li", text(lost))).hasCount(1);
@@ -221,7 +221,7 @@ class JournalPageInteropTest {
   }
 
   private static int awaitHealthy(Page page) {
-    return awaitVerdict(page, "3 of 3 members are ready, and %d leads"::formatted);
+    return awaitVerdict(page, "3 of 3 members are ready, and member %d is the leader"::formatted);
   }
 
   /** Waits until the first line matches the pattern for the current leader, and returns that. */
