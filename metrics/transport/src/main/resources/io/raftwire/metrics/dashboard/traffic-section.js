@@ -84,7 +84,7 @@ export function traffic() {
     ),
     grid(
       'traffic',
-      card('Bytes by peer', bytesByPeer()),
+      card('Bytes to and from each peer', bytesByPeer()),
       chart('Bytes sent', bytesPerSecond, view => trafficLines(view, SENT), {
         height: 200,
         stacked: true,
