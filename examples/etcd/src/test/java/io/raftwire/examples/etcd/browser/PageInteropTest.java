@@ -9,6 +9,7 @@ import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
 import io.raftwire.examples.etcd.EtcdCluster;
 import io.raftwire.examples.etcd.Programs;
@@ -139,6 +140,29 @@ class PageInteropTest {
       page.locator("#prefix").fill("/registry/ot");
       page.locator("#prefix").press("Enter");
       page.locator("#prefixes tbody tr").and(page.locator(":only-child")).waitFor();
+    }
+  }
+
+  @Test
+  void theNumberOfKeysChangesTogetherWithTheirList() {
+    try (Page page = open(0, 1280, ColorScheme.LIGHT)) {
+      page.locator("#prefix").fill("/registry/new/");
+      page.locator("#prefix").press("Enter");
+      page.locator("#more:visible", text("No keys here")).waitFor();
+      List<Route> held = new CopyOnWriteArrayList<>();
+      page.route("**/page/prefixes", held::add);
+      page.waitForCondition(() -> !held.isEmpty());
+      String before = page.locator("#store").textContent();
+
+      new Web(cluster.endpoints().get(0)).put("/registry/new/key", "x");
+      for (int poll = 0; poll < 3; poll++) {
+        page.waitForResponse("**/page/status", () -> {});
+      }
+      assertThat(page.locator("#store").textContent()).isEqualTo(before);
+
+      held.forEach(Route::resume);
+      page.locator("#prefixes button", text("key")).waitFor();
+      assertThat(page.locator("#store").textContent()).contains("revision").isNotEqualTo(before);
     }
   }
 
