@@ -6,7 +6,8 @@
  * @property {string} source
  * @property {string} split
  * @property {number | string} span in seconds
- * @property {Record<string, number>} colors
+ * @property {Record<string, number>} colors by member
+ * @property {Record<string, number>} [linkColors] by source and peer
  */
 
 /** @returns {Settings} */

@@ -88,6 +88,14 @@ export function viewOf(data, cluster, settings, extension, isLive = true) {
   assignColors(colors, everyone.filter(id => id && !LABELS[id]).sort(compareIds));
   const colorOf = id => NON_PEER_COLORS[id] ?? colors[id];
 
+  // The links of several sources may have the same peer.
+  function linkColorOf({source, peer}) {
+    if (LABELS[peer]) return colorOf(peer);
+    const key = `${source} ${peer}`;
+    assignColors((settings.linkColors ??= {}), [key]);
+    return settings.linkColors[key];
+  }
+
   /** Returns the member at this end of a link, unless the link's meters are those of several. */
   function localOf(filter) {
     const [local, other] = meters.groups([SENT], ['local'], filter).map(tags => tags.local);
@@ -100,10 +108,9 @@ export function viewOf(data, cluster, settings, extension, isLive = true) {
         !LABELS[filter.peer] || meters.last(SENT, filter) + meters.last(RECEIVED, filter) > 0,
     )
     .sort((a, b) => compare(a.source, b.source) || byPeer(a, b))
-    .map((filter, i) => ({
+    .map(filter => ({
       filter,
-      // The links of several sources may have the same peer.
-      color: filter.source && !meters.source ? i : colorOf(filter.peer),
+      color: filter.source && !meters.source ? linkColorOf(filter) : colorOf(filter.peer),
       rtt:
         cluster.link(localOf(filter), filter.peer).rtt ?? meters.now('raftwire.peer.rtt', filter),
       label:
