@@ -5,7 +5,7 @@ import {test} from 'node:test';
 import {DROPPED} from '../../main/resources/io/raftwire/metrics/dashboard/names.js';
 import {Fixture} from './fixture.js';
 
-const HEALTHY = 'good: 3 of 3 members are ready, and 1 leads';
+const HEALTHY = 'good: 3 of 3 members are ready, and member 1 is the leader';
 const THIRD =
   'bad: Member 3 cannot authenticate with members 1 and 2: a secret or certificate is wrong or missing';
 
@@ -57,8 +57,8 @@ function unfounded(kind, refusing) {
 }
 
 for (const [kind, local, expected] of [
-  ['replica', 1, `${THIRD}; 2 of 3 members are ready, and 1 leads`],
-  ['replica', 2, `${THIRD}; 2 of 3 members are ready, and 1 leads`],
+  ['replica', 1, `${THIRD}; 2 of 3 members are ready, and member 1 is the leader`],
+  ['replica', 2, `${THIRD}; 2 of 3 members are ready, and member 1 is the leader`],
   ['replica', 3, `${THIRD}; member 3 reaches no other member`],
   ['transport', 1, `${THIRD}; 2 of 3 members are connected`],
   ['transport', 3, `${THIRD}; member 3 reaches no other member`],
@@ -79,7 +79,7 @@ test('the messages that are dropped for that member are no further problem', () 
   const fixture = healthy();
   fixture.series.push([DROPPED, {peer: '3', reason: 'unreachable'}, [0, 10, 20, 30, 40, 50]]);
   refuse(fixture, 3, [1, 2]);
-  equal(fixture.settled(), `${THIRD}; 2 of 3 members are ready, and 1 leads`);
+  equal(fixture.settled(), `${THIRD}; 2 of 3 members are ready, and member 1 is the leader`);
 });
 
 test('a member that is down as well is named after the cause', () => {
@@ -95,7 +95,7 @@ test('each member with another secret is a problem', () => {
   refuse(fixture, 5, [1, 2, 3]);
   equal(
     fixture.settled(),
-    'bad: Member 4 cannot authenticate with members 1, 2 and 3: a secret or certificate is wrong or missing; 3 of 5 members are ready, and 1 leads (and 1 more problem)',
+    'bad: Member 4 cannot authenticate with members 1, 2 and 3: a secret or certificate is wrong or missing; 3 of 5 members are ready, and member 1 is the leader (and 1 more problem)',
   );
 });
 
@@ -104,7 +104,7 @@ test('a member that both accept names two that refuse each other', () => {
   refuse(fixture, 3, [2]);
   equal(
     fixture.settled(),
-    'bad: Member 3 cannot authenticate with member 2: a secret or certificate is wrong or missing; 3 of 3 members are ready, and 1 leads',
+    'bad: Member 3 cannot authenticate with member 2: a secret or certificate is wrong or missing; 3 of 3 members are ready, and member 1 is the leader',
   );
 });
 
@@ -133,7 +133,7 @@ test('an older member, whose report lacks the field, is named by the others', ()
   delete fixture.reports[2].authenticationFailures;
   equal(
     fixture.settled(),
-    'bad: Member 3 cannot authenticate with member 1: a secret or certificate is wrong or missing; 2 of 3 members are ready, and 1 leads',
+    'bad: Member 3 cannot authenticate with member 1: a secret or certificate is wrong or missing; 2 of 3 members are ready, and member 1 is the leader',
   );
 });
 

@@ -6,7 +6,7 @@ import {memberRows} from '../../main/resources/io/raftwire/metrics/dashboard/clu
 import {verdict} from '../../main/resources/io/raftwire/metrics/dashboard/verdict.js';
 import {Fixture} from './fixture.js';
 
-const HEALTHY = 'good: 3 of 3 members are ready, and 1 leads';
+const HEALTHY = 'good: 3 of 3 members are ready, and member 1 is the leader';
 
 /** Tests the settled line of a cluster that was healthy before the change. */
 function after(title, options, change, expected) {
@@ -23,7 +23,7 @@ const leaderless = fixture => Object.keys(fixture.reports).forEach(id => fixture
 test('each kind of healthy cluster has its sentence', () => {
   const line = options => new Fixture(options).settled();
   [1, 2, 3].forEach(local => equal(line({local}), HEALTHY));
-  equal(line({size: 1}), 'good: 1 of 1 member is ready, and 1 leads');
+  equal(line({size: 1}), 'good: 1 of 1 member is ready, and member 1 is the leader');
   equal(line({kind: 'host'}), 'good: 3 of 3 hosts are ready, and every group has a quorum');
   equal(line({kind: 'transport'}), 'good: 3 of 3 members are connected');
   equal(line({kind: 'transport', size: 1}), 'unknown: Member 1 has no peers');
@@ -87,7 +87,7 @@ test('a killed leader is one problem, before and after the election', () => {
   [1, 2].forEach(id => fixture.follow(id, 2, 2));
   deepEqual(
     fixture.run(6, () => fixture.count(2, 3, {dropped: 10})),
-    ['bad: Member 3 is down; 2 of 3 members are ready, and 2 leads'],
+    ['bad: Member 3 is down; 2 of 3 members are ready, and member 2 is the leader'],
   );
 });
 
@@ -105,7 +105,7 @@ after(
     fixture.reports[1].gauges['member.voter/4'] = 0;
     [3, 4].forEach(id => fixture.kill(id));
   },
-  'bad: Members 3 and 4 are down; 2 of 4 members are ready, and 1 leads',
+  'bad: Members 3 and 4 are down; 2 of 4 members are ready, and member 1 is the leader',
 );
 
 after('no leader', {}, leaderless, 'bad: The cluster has no leader');
@@ -183,14 +183,14 @@ after(
     [2, 3].forEach(id => delete fixture.reports[id]);
     fixture.extension.nameOf = id => `m${id}`;
   },
-  'unknown: The state of members m2 and m3 is unknown, for lack of a report; m2 leads',
+  'unknown: The state of members m2 and m3 is unknown, for lack of a report; member m2 is the leader',
 );
 
 after(
   'a member whose transport alone has a recorder',
   {},
   fixture => delete fixture.reports[2].condition,
-  'unknown: The state of member 2 is unknown, for lack of a reported condition; 1 leads',
+  'unknown: The state of member 2 is unknown, for lack of a reported condition; member 1 is the leader',
 );
 
 after(
@@ -199,7 +199,7 @@ after(
   fixture => {
     fixture.reports = {1: {...fixture.reports[1], links: {}}};
   },
-  'unknown: The state of members 2 and 3 is unknown, for lack of a report; 1 leads',
+  'unknown: The state of members 2 and 3 is unknown, for lack of a report; member 1 is the leader',
 );
 
 after(

@@ -85,6 +85,7 @@ final class RaftwirePeerRecorder implements PeerRecorder {
 
   @Override
   public void removed() {
+    link.membershipChanged("removed");
     lifecycle.removed.run();
   }
 
@@ -212,6 +213,7 @@ final class RaftwirePeerRecorder implements PeerRecorder {
     if (direction == Direction.RECEIVE && known != null) {
       failures.remove(known.get());
     }
+    link.streamOpened(direction);
     countStream(channel, direction, 1);
     count(RaftwireMeter.OPENED_STREAMS, 1, channel.label(), direction.label());
   }
@@ -219,6 +221,7 @@ final class RaftwirePeerRecorder implements PeerRecorder {
   @Override
   public void streamClosed(
       PeerChannel channel, Direction direction, LinkFailure.Reason reason, Duration age) {
+    link.streamClosed(direction, reason);
     countStream(channel, direction, -1);
     count(RaftwireMeter.CLOSED_STREAMS, 1, reason.label());
     meters.timer(RaftwireMeter.STREAM_LIFETIME).record(age);
@@ -235,7 +238,6 @@ final class RaftwirePeerRecorder implements PeerRecorder {
           channel.label(),
           direction.label());
     }
-    link.streamChanged(direction, change);
   }
 
   // ---- snapshots -------------------------------------------------------------------------------

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -184,16 +185,17 @@ public final class AdminTool {
       List<GroupStatus> groups = listGroups(admin);
       Map<Long, Placement> placements = new TreeMap<>();
       groups.forEach(group -> placements.put(group.group(), Reports.placement(group)));
-      result = Reports.hosts(status, hosts, zones, groups, moves);
+      Set<MemberId> refusing = to.refusing(status);
+      result = Reports.hosts(status, refusing, hosts, zones, groups, moves);
       List<Long> omitted = admin.omittedGroups().blockOptional().orElseThrow();
       omitted.forEach(result.putArray("omitted")::add);
-      problems = new ArrayList<>(Verdict.ofHosts(status, hosts.keySet(), zones, placements, moves));
+      problems = new ArrayList<>(Verdict.ofHosts(status, refusing, hosts.keySet(), zones, placements, moves));
       problems.addAll(Verdict.ofOmitted(omitted));
     } else {
       GroupStatus status = to.select(admin).status().blockOptional().orElseThrow();
       result = Reports.status(status, admin.isHost(), true);
       problems =
-          Verdict.ofMembers(status, admin.isHost() ? "group " + status.group() : "the cluster");
+          Verdict.ofMembers(status, to.refusing(status), admin.isHost() ? "group " + status.group() : "the cluster");
     }
     terminal.shortenTable(result, "moves");
     ArrayNode rows = result.putArray("problems");

@@ -55,7 +55,6 @@ final class ClusterWatch {
   private static final String CLEAR_SCREEN = "\033[H\033[2J";
   private static final int BUSIEST_GROUPS = 10;
   private static final int MAX_LINKS = 128;
-  private static final Set<String> FLOWING = Set.of("connected", "saturated");
   private static final Set<HttpResponseStatus> REFUSALS =
       Set.of(HttpResponseStatus.UNAUTHORIZED, HttpResponseStatus.UPGRADE_REQUIRED);
   private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
@@ -65,10 +64,10 @@ final class ClusterWatch {
   private static final String NO_CLUSTER = "0";
 
   /** The result of a request. If it has failed, the report is missing. */
-  private record Response(String cluster, JsonNode report, long nanos, @Nullable String error) {
+  private record Response(String cluster, JsonNode report, long nanos, @Nullable String error, boolean refused) {
 
     static Response failed(@Nullable String error) {
-      return new Response(NO_CLUSTER, MissingNode.getInstance(), 0, error);
+      return new Response(NO_CLUSTER, MissingNode.getInstance(), 0, error, false);
     }
   }
 
@@ -123,6 +122,11 @@ final class ClusterWatch {
       terminal.print(describe());
       terminal.out.flush();
     }
+  }
+
+  /** Returns whether a member is running, but refuses this tool's credential or has a wrong one. */
+  Mono<Boolean> refuses(PeerUrls member) {
+    return Flux.fromIterable(member.urls()).flatMap(url -> request(url, TIMEOUT)).any(Response::refused);
   }
 
   /** Does not wait for the responses, so that a member that hangs delays no other. */
@@ -229,14 +233,14 @@ final class ClusterWatch {
   }
 
   private static Response refused(PeerUrl url, String cause) {
-    return Response.failed(
-        "cannot authenticate with %s: %s; %s".formatted(url, cause, TlsOptions.REMEDY));
+    String error = "cannot authenticate with %s: %s; %s".formatted(url, cause, TlsOptions.REMEDY);
+    return new Response(NO_CLUSTER, MissingNode.getInstance(), 0, error, true);
   }
 
   private static Response received(String header, JsonNode report) {
     // Clusters of hosts may share the transport's id, so a host's report names the catalog's.
     String id = report.path("cluster").asText(header);
-    return new Response(ClusterId.parse(id).toString(), report, System.nanoTime(), null);
+    return new Response(ClusterId.parse(id).toString(), report, System.nanoTime(), null, false);
   }
 
   private static Mono<JsonNode> read(Flux<String> body) {
@@ -257,12 +261,13 @@ final class ClusterWatch {
     if (error != null) {
       result.put("error", error);
     }
+    ClusterState state = new ClusterState(reports);
     ArrayNode members = result.putArray("members");
     ArrayNode matrix = result.putArray("links");
     for (String id : ids) {
-      members.add(member(id));
+      members.add(member(state, id));
       ObjectNode row = matrix.addObject().put("from", id);
-      ids.forEach(to -> row.put("to " + to, to.equals(id) ? null : link(id, to)));
+      ids.forEach(to -> row.put("to " + to, to.equals(id) ? null : link(state, id, to)));
     }
     for (JsonNode report : reports.values()) {
       if (report.has("atRisk")) {
@@ -279,104 +284,53 @@ final class ClusterWatch {
     return result;
   }
 
-  private ObjectNode member(String id) {
-    JsonNode own = report(reports, id).path("gauges");
+  private ObjectNode member(ClusterState state, String id) {
+    JsonNode own = state.report(id).path("gauges");
     JsonNode free = own.path("node.disk.free");
+    String leads =
+        "leads " + own.path("host.leaders").asLong() + " of " + own.path("host.groups").asLong();
     return Terminal.object()
         .put("id", id)
-        .put("state", state(id))
+        .put("state", (isRefusing(id) ? Verdict.REFUSING : state.member(id)) + silence(id))
         .put("url", urls.containsKey(id) ? urls.get(id).toString() : null)
-        .put("role", role(id, own))
-        .put("lag", lag(id))
+        .put("role", own.has("host.groups") ? leads : state.role(id))
+        .put("lag", state.lag(id))
         .put("freeDisk", free.isNumber() ? bytes(free.asDouble()) : null);
   }
 
-  /** Returns the largest lag that a leader reports for a member, or for the replicas of a host. */
-  private @Nullable Long lag(String id) {
-    List<Long> all =
-        reports.values().stream()
-            .flatMap(
-                r -> Stream.of(r.path("lags").path(id), r.path("gauges").path("member.lag/" + id)))
-            .filter(JsonNode::isNumber)
-            .map(JsonNode::asLong)
-            .toList();
-    return all.isEmpty() || all.contains(-1L) ? null : Collections.max(all);
+  private boolean isRefusing(String id) {
+    return !reports.containsKey(id)
+        && urls.containsKey(id)
+        && urls.get(id).urls().stream().map(responses::get).anyMatch(last -> last != null && last.refused());
   }
 
-  private String state(String id) {
-    if (reports.containsKey(id)) {
-      return report(reports, id).path("condition").asText("running");
-    }
+  private String silence(String id) {
     Long at = reportedAt.get(id);
-    return (isDown(id) ? "down" : "unknown")
-        + (at == null
-            ? ", has not reported"
-            : ", last report " + Duration.ofNanos(System.nanoTime() - at).toSeconds() + " s ago");
-  }
-
-  private @Nullable String role(String id, JsonNode own) {
-    JsonNode voter = gauge("member.voter", id);
-    if (own.has("host.groups")) {
-      return "leads "
-          + own.path("host.leaders").asLong()
-          + " of "
-          + own.path("host.groups").asLong();
-    } else if (gauge("member.leader", id).asInt() == 1) {
-      return "leader";
+    if (at == null) {
+      return ", has not reported";
     }
-    return !voter.isNumber() ? null : voter.asInt() == 1 ? "follower" : "learner";
+    long seconds = Duration.ofNanos(System.nanoTime() - at).toSeconds();
+    return reports.containsKey(id) ? "" : ", last report " + seconds + " s ago";
   }
 
-  /** Returns a member's gauge from its own report, or else the largest value in the others. */
-  private JsonNode gauge(String name, String id) {
-    JsonNode own = report(reports, id).path("gauges").path(name + "/" + id);
-    return own.isNumber()
-        ? own
-        : reports.values().stream()
-            .map(report -> report.path("gauges").path(name + "/" + id))
-            .filter(JsonNode::isNumber)
-            .max(Comparator.comparingDouble(JsonNode::asDouble))
-            .orElse(own);
-  }
-
-  private boolean isDown(String id) {
-    // Without any report, this tool may be the one that is cut off.
-    return !reports.isEmpty()
-        && !reports.containsKey(id)
-        && reports.values().stream()
-            .allMatch(report -> report.at("/links/" + id + "/state").asText("cut").equals("cut"));
-  }
-
-  private String link(String from, String to) {
-    JsonNode link = report(reports, from).path("links").path(to);
-    JsonNode other = report(reports, to).path("links").path(from);
-    String state = link.path("state").asText("unknown");
-    String back = other.path("state").asText();
-    if (isDown(from) || isDown(to)) {
-      return "down";
-    } else if (drops(link, other)) {
-      return drops(other, link) ? "cut" : "one-way";
-    } else if (link.isMissingNode()
-        ? other.has("blocked") && !back.equals("cut")
-        : link.has("blocked") && FLOWING.contains(state)) {
-      return "blocked";
-    } else if (link.isMissingNode() && !other.isMissingNode()) {
-      return back.equals("cut") ? "cut" : traffic(to, from, "received");
-    } else if (!FLOWING.contains(state)) {
-      return state.equals("cut") && FLOWING.contains(back) ? "one-way" : state;
+  private String link(ClusterState cluster, String from, String to) {
+    String state = cluster.link(from, to);
+    if (!ClusterState.FLOWING.contains(state)) {
+      return state;
     }
-    double saved = link.path("saved").asDouble();
+    JsonNode own = cluster.end(from, to);
+    JsonNode other = cluster.end(to, from);
+    JsonNode roundTrip = (own.isObject() ? own : other).path("rtt");
+    double saved = own.path("saved").asDouble();
+    // The sender's count includes what waits in its buffers, so it is only the fallback.
     return (state.equals("saturated") ? "saturated, " : "")
-        + traffic(from, to, "sent")
+        + (other.isObject() ? rate(to, from, "received") : rate(from, to, "sent"))
+        + (roundTrip.isNumber() ? format(", %.1f ms", 1e3 * roundTrip.asDouble()) : "")
         + (saved > 0 ? ", " + bytes(saved) + " saved" : "");
   }
 
-  private static boolean drops(JsonNode sender, JsonNode receiver) {
-    return sender.path("dropsSent").asBoolean() || receiver.path("dropsReceived").asBoolean();
-  }
-
-  /** Returns the rate of one of a member's byte counts for a peer, and the round-trip time. */
-  private String traffic(String id, String peer, String count) {
+  /** Returns the rate of one of a member's byte counts for a peer. */
+  private String rate(String id, String peer, String count) {
     JsonNode now = report(reports, id);
     JsonNode link = now.path("links").path(peer);
     JsonNode before = report(previous, id);
@@ -384,8 +338,7 @@ final class ClusterWatch {
     long added = link.path(count).asLong() - earlier.asLong();
     long millis = now.path("time").asLong() - before.path("time").asLong();
     return (earlier.isNumber() && added >= 0 && millis > 0 ? bytes(1e3 * added / millis) : "?")
-        + "/s"
-        + (link.has("rtt") ? format(", %.1f ms", 1e3 * link.path("rtt").asDouble()) : "");
+        + "/s";
   }
 
   private List<ObjectNode> busiest() {

@@ -2,7 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.admin;
 
+import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
+import io.raftwire.raft.admin.GroupStatus;
+import java.util.Set;
+import java.util.stream.Collectors;
+import reactor.core.publisher.Flux;
 import io.raftwire.RaftwireException;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.raft.admin.RaftAdmin;
@@ -81,6 +86,16 @@ final class Connection {
         hasHttpUrl() || !security.isMutual(),
         Objects.requireNonNull(urls),
         Duration.ofSeconds(timeoutSeconds));
+  }
+
+  /** Returns the members without a status that fail to authenticate with this tool. */
+  Set<MemberId> refusing(GroupStatus status) throws SSLException {
+    ClusterWatch watch = watch();
+    return Flux.fromIterable(status.members())
+        .filter(member -> member.own().isEmpty())
+        .flatMap(member -> watch.refuses(member.urls()).filter(is -> is).map(_ -> member.id()))
+        .toStream()
+        .collect(Collectors.toSet());
   }
 
   /** Returns a host that belongs to a cluster, for a command that uses the catalog. */

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +83,7 @@ final class Reports {
   /** Describes the cluster of hosts, given its status, and the catalog's hosts and groups. */
   static ObjectNode hosts(
       GroupStatus status,
+      Set<MemberId> refusing,
       Map<MemberId, PeerUrls> listed,
       Map<MemberId, String> zones,
       List<GroupStatus> groups,
@@ -109,7 +111,7 @@ final class Reports {
       roles.put(RaftHost.hostOf(member.id()), Verdict.votes(member) ? "voter" : "learner");
       states.put(
           RaftHost.hostOf(member.id()),
-          member.own().map(own -> own.ready() ? "ready" : "not ready").orElse("down"));
+          member.own().map(own -> own.ready() ? "ready" : "not ready").orElse(refusing.contains(member.id()) ? Verdict.REFUSING : "down"));
     }
     ArrayNode hosts = result.putArray("hosts");
     urls.forEach(

@@ -28,18 +28,21 @@ import org.jspecify.annotations.Nullable;
 /** Names all that needs an operator, as pure functions. The check passes if there is nothing. */
 final class Verdict {
 
+  static final String REFUSING = "cannot authenticate";
+
   private Verdict() {}
 
   /** Returns the problems of a cluster of nodes or of one group, given its name. */
-  static List<String> ofMembers(GroupStatus status, String name) {
+  static List<String> ofMembers(GroupStatus status, Set<MemberId> refusing, String name) {
     List<String> problems = new ArrayList<>(ofQuorum(status, name));
-    status.members().forEach(member -> problems.addAll(ofProcess("member " + member.id(), member)));
+    status.members().forEach(member -> problems.addAll(ofProcess("member " + member.id(), member, refusing)));
     return problems;
   }
 
   /** Returns the problems of a cluster of hosts, given the catalog's hosts, groups and moves. */
   static List<String> ofHosts(
       GroupStatus status,
+      Set<MemberId> refusing,
       Set<MemberId> hosts,
       Map<MemberId, String> zones,
       Map<Long, Placement> groups,
@@ -52,7 +55,7 @@ final class Verdict {
     for (MemberDetail member : status.members()) {
       MemberId id = RaftHost.hostOf(member.id());
       boolean listed = lost.remove(id);
-      problems.addAll(ofProcess("host " + id, member));
+      problems.addAll(ofProcess("host " + id, member, refusing));
       if (member.own().isPresent() && member.applicationVersion() < newest) {
         problems.add(
             "host %s has the application version %s (expected: %s); update it"
@@ -165,9 +168,13 @@ final class Verdict {
     };
   }
 
-  private static List<String> ofProcess(String name, MemberDetail member) {
+  private static List<String> ofProcess(String name, MemberDetail member, Set<MemberId> refusing) {
     OwnState own = member.own().orElse(null);
-    if (own == null) {
+    if (refusing.contains(member.id())) {
+      return List.of(
+          "%s cannot authenticate with this tool at %s: a secret or certificate is wrong or missing"
+              .formatted(name, member.urls()));
+    } else if (own == null) {
       return List.of(name + " is down, or does not respond at " + member.urls());
     }
     List<String> problems = new ArrayList<>();

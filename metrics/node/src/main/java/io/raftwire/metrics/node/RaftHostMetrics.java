@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.observation.ObservationRegistry;
 import io.raftwire.ClusterId;
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.TransportRecorder;
@@ -210,6 +211,15 @@ public final class RaftHostMetrics implements HostRecorder {
   @Override
   public void readiness(Supplier<String> condition) {
     reports.detail("condition", condition);
+  }
+
+  /**
+   * @hidden
+   */
+  @InternalApi
+  @Override
+  public void readinessName(Supplier<String> name) {
+    reports.detail("conditionName", name);
   }
 
   @Override

@@ -55,7 +55,6 @@ public final class RaftNodeMetrics implements NodeRecorder {
   private final MemberGauges members;
   private final Reports reports;
 
-  private volatile @Nullable NodeStatus status;
   private volatile int pending;
 
   /** Registers the node's meters in the given registry; its transport records nothing. */
@@ -90,13 +89,16 @@ public final class RaftNodeMetrics implements NodeRecorder {
     // A node whose Raft thread stands still records that itself.
     this.members = new MemberGauges(registry, Tags.empty(), () -> false);
     this.reports = Reports.of(registry);
-    reports.detail(
-        "condition",
-        () -> Optional.ofNullable(status).map(now -> now.condition().label()).orElse("starting"));
+    reportCondition("STARTING", "starting");
     common.hasReplicas(true);
     Gauge.builder("etcd.server.proposals.pending", this, node -> node.pending)
         .description("Proposals of this member that are not committed yet")
         .register(registry);
+  }
+
+  private void reportCondition(String name, String phrase) {
+    reports.detail("conditionName", () -> name);
+    reports.detail("condition", () -> phrase);
   }
 
   private Stream<ReplicaHealth> replica() {
@@ -127,7 +129,7 @@ public final class RaftNodeMetrics implements NodeRecorder {
   @Override
   public synchronized void status(NodeStatus now) {
     health.status(now);
-    status = now;
+    reportCondition(now.condition().name(), now.condition().label());
     members.update(
         new MemberGauges.State(
             now.term(),
@@ -141,6 +143,7 @@ public final class RaftNodeMetrics implements NodeRecorder {
   public void stopped() {
     clients.stop();
     common.stopped();
+    reportCondition("STOPPED", "stopped");
     pending = 0;
   }
 

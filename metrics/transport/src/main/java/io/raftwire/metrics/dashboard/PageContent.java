@@ -22,9 +22,9 @@ final class PageContent {
           index.html icon.svg dashboard.css uplot.css uplot.js
           settings.js chart.js clients-section.js colors.js
           cluster-rows.js cluster-section.js cluster.js dashboard.js dom.js format.js
-          glossary.js graph.js host-section.js links-table.js main.js matrix.js meters.js
-          names.js parts.js queues-section.js raft-section.js timeline.js traffic-section.js
-          traffic.js trends.js verdict.js view.js
+          conditions.js glossary.js graph.js host-section.js link-changes.js links-table.js
+          main.js matrix.js meters.js names.js parts.js queues-section.js raft-section.js
+          timeline.js traffic-section.js traffic.js trends.js verdict.js view.js
           """
               .split("\\s+"));
 

@@ -79,7 +79,8 @@ public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
     gauges = new MemberGauges(registry, Tags.of(tags), this::isExpired);
     reports = Reports.of(registry);
     unreadySince = clock.monotonicTime();
-    reports.detail("condition", this::describeCondition);
+    reports.detail("conditionName", this::conditionName);
+    reports.detail("condition", () -> conditionName().toLowerCase(Locale.ROOT).replace('_', ' '));
     meters.gauge(MemberMeter.READY, () -> isReady() ? 1 : 0);
     meters.gauge(MemberMeter.UNREADY_TIME, () -> isReady() ? 0 : nanosSince(unreadySince));
     meters.gauge(MemberMeter.UPGRADE_REQUIRED, () -> requiresUpgrade() ? 1 : 0);
@@ -91,14 +92,9 @@ public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
     }
   }
 
-  private String describeCondition() {
+  private String conditionName() {
     DriverStatus now = last;
-    if (now == null) {
-      return "starting";
-    }
-    return isExpired()
-        ? "stalled"
-        : now.condition().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    return now == null ? "STARTING" : (isExpired() ? Condition.STALLED : now.condition()).name();
   }
 
   private boolean isExpired() {
@@ -218,6 +214,7 @@ public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
   public synchronized void close() {
     closed = true;
     reports.removeDetail("condition");
+    reports.removeDetail("conditionName");
     meters.close();
     gauges.close();
   }

@@ -1,7 +1,7 @@
 // Copyright 2026 The Raftwire Authors. SPDX-License-Identifier: Apache-2.0
 // The rows of the tables about the cluster.
 
-import {TRANSIENT} from './cluster.js';
+import {kindOf} from './conditions.js';
 import {bytes, bytesPerSecond, count, seconds} from './format.js';
 
 /** Returns the rows of the table of members: address, role, readiness, lag and free disk space. */
@@ -10,7 +10,8 @@ export function memberRows({cluster, clusterIds, titleOf}) {
     const report = cluster.report(id);
     const own = name => report?.gauges[name];
     const age = cluster.age(id);
-    const condition = cluster.condition(id) ?? 'running';
+    const absence = cluster.absence(id) ?? 'unknown';
+    const snapshot = cluster.snapshots().some(({to}) => to === id) ? ', receives a snapshot' : '';
     const silence =
       age === undefined ? 'has not reported' : `last report ${seconds(Math.round(age / 1000))} ago`;
     const role =
@@ -20,18 +21,10 @@ export function memberRows({cluster, clusterIds, titleOf}) {
     return {
       key: id,
       kind: 'peer',
-      state: cluster.isDown(id)
-        ? 'down'
-        : !report
-          ? 'unknown'
-          : ['ready', 'running'].includes(condition)
-            ? 'connected'
-            : TRANSIENT.includes(condition)
-              ? 'behind'
-              : 'not ready',
+      state: report ? stateOf(cluster, id) : absence,
       cells: [
         titleOf(id) + (cluster.zone(id) ? ` (${cluster.zone(id)})` : ''),
-        report ? condition : `${cluster.isDown(id) ? 'down' : 'unknown'}, ${silence}`,
+        (report ? cluster.phrase(id) : `${absence}, ${silence}`) + snapshot,
         cluster.urls(id) ?? '–',
         role ?? '–',
         count(cluster.lag(id)),
@@ -39,6 +32,12 @@ export function memberRows({cluster, clusterIds, titleOf}) {
       ],
     };
   });
+}
+
+function stateOf(cluster, id) {
+  const kind = kindOf(cluster.condition(id)) ?? 'ready';
+  if (kind === 'ready') return 'connected';
+  return cluster.isFaulty(id) ? 'not ready' : 'behind';
 }
 
 /** Returns the rows of the groups that send the most, over all hosts. */

@@ -2,15 +2,18 @@
 // cluster.json is a list of {id, age, arrival, report}; the first is this member's. Reports.java
 // describes a report.
 
+import {conditionIn, kindOf} from './conditions.js';
 import {appliesLate, flowOf, lagTrend, rateOf} from './trends.js';
 
 const FRESH_MILLIS = 4000;
 // A report arrives once a second, so an older one is from before its member's link was cut.
 const RENEWAL_MILLIS = 1500;
+// The peers' reports of so many polls may be from before a change that this member has seen.
+const DOUBTFUL_REPORTS = 2;
 const KEPT_REPORTS = 16;
 const KEPT_MILLIS = 20_000;
 // In seconds. A single long wait, or a single late probe, saturates a link for less than this.
-const SATURATED_CHECKS = 6;
+export const SATURATED_CHECKS = 6;
 // A sender whose buffers take a burst waits for nothing for a while.
 const SATURATED_PAUSE_MILLIS = 5000;
 const SILENT_MILLIS = 3500;
@@ -20,24 +23,23 @@ const MAX_CONDITION_CHARS = 80;
 const MAX_LINKS = 128;
 const MAX_EVENTS = 240;
 const ID = /^[0-9a-f]{1,16}$/;
-// The conditions that may pass without an operator.
-export const TRANSIENT = [
-  'starting',
-  'catching up',
-  'lagging',
-  'falling behind',
-  'awaiting promotion',
-  'being removed',
-];
 export const FLOWING = ['connected', 'saturated'];
+// The states of a link or a member during a start, a join or an orderly stop.
+export const PLANNED = ['connecting', 'stopped'];
 
-/** The latest reports of all members. */
+/**
+ * The latest reports of all members. The admin tool's ClusterState derives the same states of links
+ * and members, and cluster-states.json tests both.
+ */
 export class Cluster {
   #recent = new Map();
   #ages = new Map();
+  // The difference between this member's wall time and each member's clock.
+  #offsets = new Map();
   #events = new Map();
   #notes = new Map();
   #links = new Map();
+  #transfers = new Map();
 
   update(list) {
     this.#ages = new Map();
@@ -52,6 +54,7 @@ export class Cluster {
       );
       this.#recent.set(id, [...kept.slice(1 - KEPT_REPORTS), parsed]);
       this.#ages.set(id, age);
+      this.#offsets.set(id, arrival - parsed.time);
       this.#noteEvents(parsed, arrival);
     }
     this.local = list[0]?.id;
@@ -59,6 +62,7 @@ export class Cluster {
     const peers = this.reports.flatMap(report => [report.id, ...Object.keys(report.links)]);
     // A member's transport may have no recorder, and then its report has no links.
     this.ids = [...new Set([...peers, ...this.#members()])];
+    this.#noteSnapshots();
   }
 
   /**
@@ -105,20 +109,21 @@ export class Cluster {
   }
 
   /**
-   * Remembers the lags and the flows of this member's slow links at the latest samples, since its
-   * meters lack them. A poll may skip one sample.
+   * Returns the {from, until} wall times between which a member's process is known to have had a
+   * peer, from its first connection to its latest report. An older member does not report the first.
    */
+  acquaintance(id, peer) {
+    const report = this.report(id);
+    const link = report?.links[peer];
+    if (!link) return undefined;
+    const since = link.since ?? (link.thin === undefined ? -Infinity : Infinity);
+    const offset = this.#offsets.get(id);
+    return {from: since + offset, until: report.time + offset};
+  }
+
+  /** Remembers the lags at the latest samples, since the meters lack them. A poll may skip one. */
   note({times}) {
-    const ways = this.ids.flatMap(id => [
-      [this.local, id],
-      [id, this.local],
-    ]);
-    const now = {
-      lags: new Map(this.ids.map(id => [id, this.lag(id)])),
-      flows: new Map(
-        ways.filter(way => this.#isSlow(...way)).map(way => [way.join(' '), this.link(...way)]),
-      ),
-    };
+    const now = new Map(this.ids.map(id => [id, this.lag(id)]));
     const at = (time, i) =>
       i === times.length - 1
         ? now
@@ -126,40 +131,65 @@ export class Cluster {
     this.#notes = new Map(times.map((time, i) => [time, at(time, i)]));
   }
 
-  #isSlow(from, to) {
-    const {state, channels} = this.link(from, to);
-    return channels && (state === 'saturated' || channels.snapshot > 0);
-  }
-
   lagAt(id, time) {
-    return this.#notes.get(time)?.lags.get(id) ?? null;
-  }
-
-  slowFlowAt(from, to, time) {
-    return this.#notes.get(time)?.flows.get(`${from} ${to}`);
+    return this.#notes.get(time)?.get(id) ?? null;
   }
 
   /** Returns a member's report, unless it is too old to be shown as current. */
   report(id) {
-    const isCut = at => this.#recent.get(this.local)?.at(at)?.links[id]?.state === 'cut';
+    function isLost(own) {
+      const {state, phase} = own?.links[id] ?? {};
+      return state === 'cut' && !['CONNECTING', 'JOINING'].includes(phase);
+    }
+    const isCut = at => isLost(this.#recent.get(this.local)?.at(at));
     // The last report of a member that has just died would make its link look one-way.
     const maxAge = isCut(-1) ? (isCut(-2) ? RENEWAL_MILLIS : -1) : FRESH_MILLIS;
     return this.#ages.get(id) <= maxAge ? this.#recent.get(id).at(-1) : undefined;
   }
 
-  /** Returns the condition that a member reports, unless that hides a lag. A transport has none. */
+  /** Returns the name of a member's condition, or of the lag that it hides. A transport has none. */
   condition(id) {
-    const reported = this.report(id)?.condition;
-    if (reported !== 'ready') {
-      return reported === undefined
-        ? undefined
-        : String(reported)
-            .replace(/[^ -~]/g, '?')
-            .slice(0, MAX_CONDITION_CHARS);
-    }
+    const reported = conditionIn(this.report(id));
+    if (reported !== 'READY') return reported;
     const leaders = this.report(id).lags ? this.reports : [this.#leader()].filter(Boolean);
     const trend = leaders.map(leader => lagTrend(this.#recent.get(leader.id), id)).find(Boolean);
-    return trend ?? (appliesLate(this.#recent.get(id)) ? 'lagging' : reported);
+    return (
+      trend ?? (appliesLate(this.#recent.get(id)) ? 'LAGGING' : reported)
+    );
+  }
+
+  /** Returns whether a member's condition is more than a lag or a step of an ordinary change. */
+  isFaulty(id) {
+    const kind = kindOf(this.condition(id));
+    if (kind !== 'outage') return kind === 'fault';
+    // Without links, a member has yet to join, or has shut down.
+    return (
+      !this.connectingPeers(id).length &&
+      this.stays(
+        id,
+        report => kindOf(conditionIn(report)) === 'outage' && Object.keys(report.links).length > 0,
+      )
+    );
+  }
+
+  /** Returns the members to or from which a member's link is still being set up. */
+  connectingPeers(id) {
+    return this.ids.filter(
+      peer =>
+        peer !== id &&
+        [this.link(id, peer), this.link(peer, id)].some(({state}) => state === 'connecting'),
+    );
+  }
+
+  /** Returns a member's condition in its own words, which may have details. */
+  phrase(id) {
+    const report = this.report(id);
+    const name = this.condition(id);
+    const text =
+      name === conditionIn(report) ? report.condition : name.toLowerCase().replace('_', ' ');
+    return String(text ?? 'running')
+      .replace(/[^ -~]/g, '?')
+      .slice(0, MAX_CONDITION_CHARS);
   }
 
   #members() {
@@ -178,9 +208,10 @@ export class Cluster {
   leader() {
     const isFollowed = id =>
       this.reports.some(
-        ({condition, gauges}) => condition !== 'no leader' && gauges[`member.leader/${id}`] === 1,
+        report => conditionIn(report) !== 'NO_LEADER' && report.gauges[`member.leader/${id}`] === 1,
       );
-    const isHidden = id => this.report(id)?.condition === undefined && !this.isDown(id);
+    const isHidden = id =>
+      this.report(id)?.condition === undefined && !['down', 'stopped'].includes(this.absence(id));
     return this.#leader()?.id ?? this.ids.find(id => isHidden(id) && isFollowed(id));
   }
 
@@ -224,7 +255,7 @@ export class Cluster {
     // A new leader does not know the log of a member that needs a snapshot, but that member reports
     // its commit index.
     const missing = this.#leader()?.committed - this.report(id)?.committed;
-    return Number.isFinite(missing) && this.report(id).condition !== 'ready'
+    return Number.isFinite(missing) && conditionIn(this.report(id)) !== 'READY'
       ? Math.max(0, missing)
       : null;
   }
@@ -244,31 +275,38 @@ export class Cluster {
    * @returns {string[][]}
    */
   authenticationFailures() {
-    return this.reports.flatMap(({id, condition, links, authenticationFailures}) => {
+    return this.reports.flatMap(({id, links, authenticationFailures}) => {
       const peerAt = url =>
         Object.keys(links).find(peer => String(links[peer].urls).split(',').includes(url));
       // A ready member needs no other URL, and a peer's text is untrusted.
-      const isSearching = id === this.local && condition !== 'ready';
+      const isSearching = id === this.local && conditionIn(this.report(id)) !== 'READY';
       return listOf(authenticationFailures, MAX_LINKS)
         .filter(url => isSearching || peerAt(url))
         .map(url => [id, peerAt(url) ?? url]);
     });
   }
 
-  /** A single report cannot show whether a peer is down or this member is cut off. */
-  isDown(id) {
-    return (
-      !this.report(id) &&
-      this.reports.length > 1 &&
-      this.reports.every(report => (report.links[id]?.state ?? 'cut') === 'cut')
-    );
+  /** Returns 'stopped', 'connecting' or 'down' for a member without a report, if others know. */
+  absence(id) {
+    if (this.report(id)) return undefined;
+    const links = this.reports.map(report => report.links[id]).filter(Boolean);
+    const isCut = ({state}) => state === 'cut';
+    const says = phase => links.some(link => isCut(link) && link.phase === phase);
+    if (says('STOPPED')) return 'stopped';
+    if (!links.every(isCut)) return undefined;
+    // To a member that has just started, a peer that is long dead is new too.
+    if (says('JOINING') || (links.length && links.every(({phase}) => phase))) return 'connecting';
+    // A single report cannot show whether a peer is down or this member is cut off.
+    return this.reports.length > 1 ? 'down' : undefined;
   }
 
-  /** Returns whether this member has peers, but neither a link to one nor a report of one. */
+  /** Returns whether this member has neither a link to a peer nor a report of one, unplanned. */
   isIsolated() {
-    const links = Object.values(this.report(this.local).links);
+    const links = Object.entries(this.report(this.local).links);
     return (
-      this.reports.length === 1 && links.length > 0 && links.every(({state}) => state === 'cut')
+      this.reports.length === 1 &&
+      links.every(([, {state}]) => state === 'cut') &&
+      links.some(([id]) => !this.absence(id))
     );
   }
 
@@ -283,20 +321,44 @@ export class Cluster {
 
   #describe(from, to) {
     const [own, other] = [this.report(from)?.links[to], this.report(to)?.links[from]];
-    const state = this.isDown(from) || this.isDown(to) ? 'down' : linkState(own, other);
+    const state = this.#state(from, to, own, other);
     if (!FLOWING.includes(state)) return {state};
     // The sender's counters include what waits in its buffers, so they are only the fallback.
     const hints = {sender: own, role: this.role(from)};
     const flow = other
       ? flowOf(this.#recent.get(to), from, 'receive', hints)
       : flowOf(this.#recent.get(from), to, 'send', hints);
-    // The sender notices nothing until its buffers are full, which can take a minute.
-    return {
-      state: other && flow.isThin ? 'saturated' : state,
-      rtt: (own ?? other).rtt,
-      saved: own?.saved,
-      ...flow,
-    };
+    return {state, rtt: (own ?? other).rtt, saved: own?.saved, ...flow};
+  }
+
+  #state(from, to, own, other) {
+    const absences = [this.absence(from), this.absence(to)];
+    const absence = ['down', ...PLANNED].find(one => absences.includes(one));
+    if (absence) return absence;
+    if (own?.dropsSent || other?.dropsReceived) {
+      return own?.dropsReceived || other?.dropsSent ? 'cut' : 'one-way';
+    }
+    const state = linkState(own, other);
+    if (state === 'unknown' || FLOWING.includes(state)) return state;
+    // A joining member learns of its peers as it catches up.
+    const expects = (id, link) =>
+      link ? link.phase : ![undefined, 'READY'].includes(conditionIn(this.report(id)));
+    if (expects(from, own) || expects(to, other)) return 'connecting';
+    return [from, to].some(id => this.#hasJustLost(id)) ? 'unknown' : state;
+  }
+
+  /** Until the others have reported again, a member that has died would look like a cut link. */
+  #hasJustLost(id) {
+    const states = this.#recent
+      .get(this.local)
+      .slice(-DOUBTFUL_REPORTS - 1)
+      .map(({links}) => links[id]?.state);
+    return (
+      this.reports.length > 1 &&
+      !this.report(id) &&
+      states.at(-1) === 'cut' &&
+      states.some(state => FLOWING.includes(state))
+    );
   }
 
   /**
@@ -305,7 +367,7 @@ export class Cluster {
   staysSaturated(from, to) {
     const report = this.report(from);
     return (
-      (this.report(to) && this.link(from, to).isThin) ||
+      this.report(to)?.links[from]?.thin === true ||
       listOf(report?.events, MAX_EVENTS).some(
         ({name, peer, count, until}) =>
           name === 'saturated' &&
@@ -332,10 +394,14 @@ export class Cluster {
     );
   }
 
-  /** Returns whether a member's gauge has been above 0 for several seconds. */
-  staysPositive(id, gauge) {
+  /**
+   * Returns whether a member's reports have met a test for several seconds, in which no peer of it
+   * was starting or stopping.
+   */
+  stays(id, test) {
     const reports = this.report(id) ? this.#recent.get(id).slice(-LASTING_REPORTS) : [];
-    return reports.filter(({gauges}) => gauges[gauge] > 0).length === LASTING_REPORTS;
+    const isCalm = ({links}) => Object.values(links).every(({phase}) => !phase);
+    return reports.filter(report => isCalm(report) && test(report)).length === LASTING_REPORTS;
   }
 
   /**
@@ -353,6 +419,10 @@ export class Cluster {
    * end knows it.
    */
   snapshots() {
+    return [...this.#transfers.values()];
+  }
+
+  #noteSnapshots() {
     const found = new Map();
     // The receiver's progress comes first, because the sender's includes what is still in its
     // buffers.
@@ -362,17 +432,20 @@ export class Cluster {
           one => one.direction === direction && matches(one.peer, ID) && isCount(one.progress),
         )) {
           const [from, to] = direction === 'send' ? [id, peer] : [peer, id];
-          const known = found.get(`${from} ${to}`);
-          found.set(`${from} ${to}`, {
-            from,
-            to,
-            progress: known?.progress ?? progress,
-            size: isCount(size) ? size : known?.size,
-          });
+          const key = `${from} ${to}`;
+          const known = found.get(key) ?? {from, to, direction, counted: progress};
+          found.set(key, {...known, size: isCount(size) ? size : known.size});
         }
       }
     }
-    return [...found.values()];
+    for (const [key, now] of found) {
+      // One end's report comes earlier or stays longer than the other's. Only if the same end
+      // counts less has another transfer begun.
+      const before = this.#transfers.get(key);
+      const isNew = !before || (before.direction === now.direction && now.counted < before.counted);
+      now.progress = isNew ? now.counted : Math.max(now.counted, before.progress);
+    }
+    this.#transfers = found;
   }
 }
 
@@ -381,12 +454,11 @@ export class Cluster {
  * receiver.
  */
 function linkState(own, other) {
-  if (own?.dropsSent || other?.dropsReceived) {
-    return own?.dropsReceived || other?.dropsSent ? 'cut' : 'one-way';
-  }
   if (own ? own.blocked && FLOWING.includes(own.state) : other?.blocked && other.state !== 'cut') {
     return 'blocked';
   }
+  // The sender notices nothing until its buffers are full, which can take a minute.
+  if (other?.thin && (own ?? other).state === 'connected') return 'saturated';
   if (own) return own.state === 'cut' && FLOWING.includes(other?.state) ? 'one-way' : own.state;
   return other ? (other.state === 'cut' ? 'cut' : 'connected') : 'unknown';
 }

@@ -16,6 +16,8 @@ const EXPLANATIONS = {
   blocked:
     'The sender can connect, but hosts exchange messages only while each is connected to the other.',
   cut: 'Neither member can connect to the other.',
+  connecting: 'One of the members is starting or joining, and has yet to connect.',
+  stopped: 'One of the members has shut down in order, less than 30 s ago.',
   down: 'No member that reports can connect to this one.',
   unknown: 'Neither member has reported recently.',
 };

@@ -2,15 +2,20 @@
 // Describes what happened: the events in the members' reports, and the changes of this member's
 // meters.
 
-import {compareIds} from './cluster.js';
+import {SATURATED_CHECKS} from './cluster.js';
 import {bytes, capitalize, count, seconds} from './format.js';
+import {LINK_CHANGE_MILLIS, SIMULTANEOUS_MILLIS, linkChanges} from './link-changes.js';
 
 const MAX_ROWS = 300;
-// Within this time, the events of two members are taken for the same one.
-const SIMULTANEOUS_MILLIS = 5000;
 
-// The members notice a lost connection after their own timeouts, and dial again after a backoff.
-const LINK_CHANGE_MILLIS = 10_000;
+const MEMBER_CHANGES = {
+  cut: ['became unreachable', 'bad'],
+  restored: ['is reachable again', 'plain'],
+  stopped: ['stopped', 'plain'],
+  restarted: ['started again', 'plain'],
+  added: ['was added', 'plain'],
+  removed: ['was removed', 'plain'],
+};
 
 const NODE_EVENTS = {
   snapshot_taken: ['Snapshot taken', 'plain'],
@@ -37,28 +42,26 @@ export function events(view) {
  * TimelineEvent.java describes the events. Several members may report the same election or
  * snapshot, which is listed once.
  */
-function reported({cluster, nameOf, isHost}) {
+function reported({cluster, nameOf, isHost, isNode}) {
   const all = cluster.events().sort((a, b) => a.time - b.time);
   const near = (name, {time}) =>
     all.filter(other => other.name === name && Math.abs(other.time - time) < SIMULTANEOUS_MILLIS);
 
-  const links = linkChanges(all, cluster);
-  const accompanies = (name, id, {time}) =>
+  const links = linkChanges(all.slice(-2 * MAX_ROWS), cluster);
+  const accompanies = (names, id, {time}) =>
     [...links.values()].some(
       change =>
-        change.name === name &&
+        names.includes(change.name) &&
         change.member === id &&
         Math.abs(change.time - time) < LINK_CHANGE_MILLIS,
     );
   const noun = isHost ? 'host' : 'member';
 
   function describeLink({name, member, ends}) {
-    const tone = name === 'cut' ? 'bad' : 'plain';
-    if (ends) return [`the link between ${ends.map(nameOf).join(' and ')} was ${name}`, tone];
-    return [
-      `${noun} ${nameOf(member)} ${name === 'cut' ? 'became unreachable' : 'is reachable again'}`,
-      tone,
-    ];
+    const [words, tone] = MEMBER_CHANGES[name];
+    return ends
+      ? [`the link between ${ends.map(nameOf).join(' and ')} was ${name}`, tone]
+      : [`${noun} ${nameOf(member)} ${words}`, tone];
   }
 
   // A third member's report must not move an election to another time.
@@ -80,14 +83,22 @@ function reported({cluster, nameOf, isHost}) {
             'plain',
           ];
     switch (name) {
+      case 'added':
+      case 'removed':
+        // The meters of a node or a driver also have the roles.
+        return !isNode && links.has(event) && describeLink(links.get(event));
       case 'cut':
       case 'restored':
+      case 'stopped':
+      case 'restarted':
         return links.has(event) && describeLink(links.get(event));
       case 'saturated':
-        return [
-          `${subject}: the link to ${peer} was saturated for ${seconds(Math.round(event.duration / 1000) + 1)}`,
-          'warn',
-        ];
+        return (
+          event.count >= SATURATED_CHECKS && [
+            `${subject}: the link to ${peer} was saturated for ${seconds(Math.round(event.duration / 1000) + 1)}`,
+            'warn',
+          ]
+        );
       case 'elected':
         return (
           firstHand(all.filter(other => other.name === name && sameTerm(other))) === event && [
@@ -98,18 +109,20 @@ function reported({cluster, nameOf, isHost}) {
       case 'leader-found':
         return (
           !near('elected', event).some(sameTerm) &&
-          !accompanies('restored', event.reporter, event) && [
+          !accompanies(['restored', 'restarted'], event.reporter, event) && [
             `${subject} follows the leader ${peer} in term ${count(amount)}`,
             'plain',
           ]
         );
       case 'leader-lost':
         return (
-          !accompanies('cut', event.peer, event) && [
+          !accompanies(['cut', 'stopped', 'removed'], event.peer, event) &&
+          !near('elected', event).some(({time}) => time >= event.time) && [
             event.peer === event.reporter
               ? `${subject} no longer leads`
               : `${subject} lost the leader ${peer}`,
-            'bad',
+            // So does an election or a transfer that is about to succeed.
+            'warn',
           ]
         );
       case 'save-hangs':
@@ -144,59 +157,11 @@ function reported({cluster, nameOf, isHost}) {
     });
 }
 
-/**
- * Joins the reports of one change of the links. Maps the first event of each change to {name,
- * time}, with the `member` that all others have lost or regained, or with the `ends` of a single
- * link.
- */
-function linkChanges(all, cluster) {
-  const open = new Set(
-    all.filter(({name}) => name === 'cut' || name === 'restored').slice(-2 * MAX_ROWS),
-  );
-  const found = new Map();
-  // Returns the first event of each reporter that belongs to the same change as the given one.
-  function alike(event, accepts) {
-    const some = [...open].filter(
-      other =>
-        other.name === event.name && other.time - event.time < LINK_CHANGE_MILLIS && accepts(other),
-    );
-    return some.filter(
-      one => one === some.find(other => other.reporter === one.reporter && other.peer === one.peer),
-    );
-  }
-
-  for (const event of open) {
-    const {name, time, reporter, peer} = event;
-    const whole = [peer, reporter]
-      .map(member => {
-        const witnesses = alike(event, other => other.peer === member);
-        const own = alike(event, other => other.reporter === member);
-        const others = new Set([
-          ...cluster.reports.map(({id}) => id),
-          ...witnesses.map(one => one.reporter),
-        ]);
-        others.delete(member);
-        // A member that was dead has no events of its own. A witness that has restarted has lost
-        // its.
-        const needed = own.length ? others.size : Math.floor(others.size / 2) + 1;
-        return witnesses.length >= Math.max(2, needed) && {member, joined: [...witnesses, ...own]};
-      })
-      .find(Boolean);
-    const ends = [reporter, peer].sort(compareIds);
-    const joined =
-      whole?.joined ??
-      alike(event, other => ends.includes(other.reporter) && ends.includes(other.peer));
-    joined.forEach(one => open.delete(one));
-    found.set(event, whole ? {name, time, member: whole.member} : {name, time, ends});
-  }
-  return found;
-}
-
 function changes({meters, nameOf, isHost, local}) {
-  // At its start, a member learns of all members, including itself.
-  const starts = time =>
+  // At its start, a member learns of the members up to itself, from its log or from a snapshot.
+  const isFirst = time =>
     meters.changes.some(
-      other => other.time === time && other.from === null && other.tags.peer === local,
+      other => other.time >= time && other.from === null && other.tags.peer === local,
     );
   const groupsStopped = time =>
     meters.changes.some(
@@ -206,13 +171,11 @@ function changes({meters, nameOf, isHost, local}) {
   function describe({name, tags, time, from, to}) {
     switch (name) {
       case 'raftwire.member.voter':
-        if (to === null) return [`member ${nameOf(tags.peer)} was removed`, 'plain'];
-        return (
-          !starts(time) && [
-            `member ${nameOf(tags.peer)} ${from === null ? 'is' : 'became'} a ${to ? 'voter' : 'learner'}`,
-            'plain',
-          ]
-        );
+        if (isFirst(time)) return false;
+        return [
+          `member ${nameOf(tags.peer)} ${to === null ? 'was removed' : `${from === null ? 'was added as' : 'became'} a ${to ? 'voter' : 'learner'}`}`,
+          'plain',
+        ];
       case 'raftwire.host.failed.groups':
         return to > from && [`an error stopped a group${repeated(to - from)}`, 'bad'];
       case 'raftwire.host.stopped.groups':

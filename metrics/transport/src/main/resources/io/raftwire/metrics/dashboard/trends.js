@@ -41,10 +41,10 @@ export function rateOf(reports, peer, name, minMillis = 1) {
 }
 
 /**
- * Returns {rate, channels, classes, totals, isThin} for one direction of a link. The rates of the
+ * Returns {rate, channels, classes, totals} for one direction of a link. The rates of the
  * channels add up to the whole rate, and so do those of the classes, unless the link compresses.
- * A link is thin if a message needs seconds to pass it. The sender's description of the link and
- * its role help to name the bytes of such a message.
+ * The sender's description of the link and its role help to name the bytes of a message that needs
+ * seconds to pass.
  */
 export function flowOf(reports, peer, direction, {sender, role}) {
   const link = reports.at(-1).links[peer];
@@ -58,7 +58,7 @@ export function flowOf(reports, peer, direction, {sender, role}) {
 
   // A message is counted when it is complete, but a thin link needs seconds for a large one.
   const missing = sum(MESSAGE_CHANNELS.map(name => channels[name])) - sum(Object.values(classes));
-  const [unfinished, again] = unfinishedChannels(samplesOf(reports, peer), direction);
+  const [unfinished] = unfinishedChannels(samplesOf(reports, peer), direction);
   if (unfinished || (missing < 0 && !compressed)) {
     const sent = name => amount(sender, `send.${name}`) || totals[name];
     const owner =
@@ -72,7 +72,7 @@ export function flowOf(reports, peer, direction, {sender, role}) {
   classes.snapshot = channels.snapshot;
   const rest = rate - sum(Object.values(classes));
   classes.overhead = rest < 0 && compressed ? null : Math.max(0, rest);
-  return {rate, channels, classes, totals, isThin: Boolean(again)};
+  return {rate, channels, classes, totals};
 }
 
 /** Returns a channel for each interval in which it carried far more than the completed messages. */
@@ -91,7 +91,7 @@ export function appliesLate(reports) {
   return last.applied < earlier?.committed;
 }
 
-/** Returns 'falling behind', 'lagging' or undefined for a member, from the reports of a leader. */
+/** Returns 'FALLING_BEHIND', 'LAGGING' or undefined for a member, from the reports of a leader. */
 export function lagTrend(reports, id) {
   const lagIn = report => report.lags?.[id] ?? report.gauges[`member.lag/${id}`];
   const known = reports.slice(reports.findLastIndex(report => !(lagIn(report) > 0)) + 1);
@@ -100,7 +100,7 @@ export function lagTrend(reports, id) {
   const earlier = known.findLast(({time}) => last.time - time >= MAX_DELAY_MILLIS);
   if (!earlier) return undefined;
   if (last.committed - lagIn(last) < earlier.committed) {
-    return lags.at(-1) > lags[0] ? 'falling behind' : 'lagging';
+    return lags.at(-1) > lags[0] ? 'FALLING_BEHIND' : 'LAGGING';
   }
   // A host has no commit index. Three periods without an overlap are too rare to be jitter.
   const [first, second, third] = [3, 2, 1].map(n =>
@@ -109,5 +109,5 @@ export function lagTrend(reports, id) {
   const exceeds = (later, before) => Math.min(...later) > Math.max(...before);
   const grows =
     lags.length >= 3 * GROWTH_SAMPLES && exceeds(second, first) && exceeds(third, second);
-  return grows ? 'falling behind' : undefined;
+  return grows ? 'FALLING_BEHIND' : undefined;
 }

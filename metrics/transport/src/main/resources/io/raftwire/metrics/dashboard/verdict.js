@@ -3,8 +3,9 @@
 //
 // A fault is one problem. The sentence about a member names the link that explains its state, and
 // that link is not counted again. Neither are the links of a member that is down.
+// A start, an orderly stop, a join, a removal and a short election are changes, not problems.
 
-import {TRANSIENT} from './cluster.js';
+import {CONDITIONS, kindOf} from './conditions.js';
 import {capitalize, plural} from './format.js';
 import {DROPPED, HARMFUL, SENT} from './names.js';
 
@@ -20,26 +21,29 @@ const TONES = {
   notReady: 'bad',
   brokenLink: 'bad',
   unfounded: 'warn',
-  atRisk: 'warn',
   snapshot: 'warn',
+  away: 'warn',
   lag: 'warn',
+  change: 'warn',
+  atRisk: 'warn',
   saturated: 'warn',
   drops: 'warn',
   move: 'warn',
   unknown: 'unknown',
 };
 const RANKS = Object.keys(TONES);
+const NO_PROBLEMS = ['away', 'change', 'unknown'];
 // What a wrong secret leads to. Its sentence ends with that.
 const CONSEQUENCES = ['isolated', 'unfounded', 'noQuorum', 'noLeader'];
 
 const WITHOUT_DATA = {
   connecting: {tone: 'unknown', text: "The cluster's state is unknown: this page is loading"},
-  lost: {tone: 'bad', text: "The cluster's state is unknown: this page's member does not respond"},
+  // The member may be restarting, or may have been removed.
+  lost: {tone: 'warn', text: "The cluster's state is unknown: this page's member does not respond"},
   stale: {tone: 'warn', text: "The cluster's state is unknown: this page's data is out of date"},
 };
 
 const MAX_NAMES = 4;
-const NO_SPACE = 'short of disk space';
 
 const english = new Intl.ListFormat('en-GB');
 
@@ -52,7 +56,7 @@ export function verdict(view, connection) {
   const diagnosis = new Diagnosis(view);
   const [worst, ...rest] = diagnosis.problems();
   if (!worst) return {tone: 'good', text: capitalize(diagnosis.summary())};
-  const others = rest.filter(({kind}) => kind !== 'unknown').length;
+  const others = rest.filter(({kind}) => !NO_PROBLEMS.includes(kind)).length;
   const more = others ? ` (and ${plural(others, 'more problem')})` : '';
   return {tone: TONES[worst.kind], text: capitalize(worst.text) + more};
 }
@@ -64,6 +68,7 @@ class Diagnosis {
   #noun;
   #ids;
   #down;
+  #stopped;
   #leader;
   #mismatches;
   #found = [];
@@ -77,7 +82,8 @@ class Diagnosis {
     this.#own = cluster.report(cluster.local);
     this.#noun = view.isHost ? 'host' : 'member';
     this.#ids = view.clusterIds;
-    this.#down = this.#ids.filter(id => cluster.isDown(id));
+    this.#down = this.#ids.filter(id => cluster.absence(id) === 'down');
+    this.#stopped = this.#ids.filter(id => cluster.absence(id) === 'stopped');
     this.#leader = cluster.leader();
     this.#mismatches = mismatches(cluster.authenticationFailures());
     for (const {odd} of this.#mismatches) {
@@ -88,10 +94,14 @@ class Diagnosis {
   /** Returns the {kind, text} problems, the worst first. */
   problems() {
     const voters = this.#cluster.voters();
-    const isWaiting = !this.#view.isHost && ![undefined, 'ready'].includes(this.#own.condition);
+    const condition = this.#cluster.condition(this.#own.id);
+    const isWaiting = !this.#view.isHost && ![undefined, 'READY'].includes(condition);
     // A joining member learns of the others from its first snapshot.
     const isAlone = isWaiting && !voters.length && !this.#cluster.snapshots().length;
-    if (this.#own.cluster === '0' || isAlone) {
+    if (['STOPPING', 'STOPPED'].includes(condition) && !this.#cluster.isFaulty(this.#own.id)) {
+      // It no longer sees the others.
+      this.#add('change', this.#describe(this.#own.id));
+    } else if (this.#own.cluster === '0' || isAlone) {
       this.#add('unfounded', this.#withoutCluster());
     } else if (this.#cluster.isIsolated()) {
       const others = this.#ids.length > 2 ? 'the others are' : 'the other is';
@@ -104,6 +114,7 @@ class Diagnosis {
       this.#checkAvailability(voters);
       this.#cluster.reports.forEach(report => this.#checkMember(report));
       this.#checkSnapshots();
+      this.#checkAbsent();
       this.#checkLinks();
       this.#checkGroups();
       this.#checkMeters();
@@ -118,21 +129,25 @@ class Diagnosis {
     const {reports} = this.#cluster;
     const isRaft = reports.some(({condition}) => condition !== undefined);
     const good = reports.filter(
-      ({id}) => !isRaft || this.#cluster.condition(id) === 'ready',
+      ({id}) => !isRaft || this.#cluster.condition(id) === 'READY',
     ).length;
     const state = `${good === 1 ? 'is' : 'are'} ${isRaft ? 'ready' : 'connected'}`;
     const counted = `${good} of ${plural(this.#ids.length, this.#noun)} ${state}`;
     if (this.#own.stopped?.count === 0) return `${counted}, and every group has a quorum`;
-    return this.#leader ? `${counted}, and ${this.#names([this.#leader])} leads` : counted;
+    return this.#leader ? `${counted}, and ${this.#leads()}` : counted;
+  }
+
+  #leads() {
+    return `${this.#subject([this.#leader])} is the leader`;
   }
 
   #withoutCluster() {
-    const {id, condition, gauges} = this.#own;
+    const {id, gauges} = this.#own;
+    const condition = this.#cluster.condition(id);
     const subject = this.#subject([id]);
-    if (!this.#view.isHost && !['no leader', ...TRANSIENT].includes(condition))
-      return this.#notReady(id);
+    if (!this.#view.isHost && kindOf(condition) === 'fault') return this.#describe(id);
     // After a restart, a member has a term before it has read the members from its log.
-    const isStarting = condition === 'starting' || gauges['node.term'] > 0;
+    const isStarting = condition === 'STARTING' || gauges['node.term'] > 0;
     return `${subject} ${isStarting ? 'is starting' : 'waits for a cluster to be founded, or to be added to one'}`;
   }
 
@@ -155,8 +170,9 @@ class Diagnosis {
     // A minority cannot know whether the others have failed, or go on without it.
     const isMinority = 2 * this.#down.length > this.#ids.length;
     const areDown = `${this.#subject(down)} ${down.length === 1 ? 'is' : 'are'} down${isMinority ? ' or cut off' : ''}`;
-    const because = down.length ? `: ${areDown}` : '';
-    const up = voters.filter(id => !this.#down.includes(id));
+    const causes = [down.length && areDown, this.#stopped.length && this.#haveStopped()];
+    const because = causes.some(Boolean) ? `: ${causes.filter(Boolean).join(', and ')}` : '';
+    const up = voters.filter(id => !this.#down.includes(id) && !this.#stopped.includes(id));
     const stopped = this.#own.stopped?.count;
     // The voters without a report may have a leader, unless they are too few.
     const unknown = up.filter(id => this.#cluster.report(id)?.condition === undefined);
@@ -165,16 +181,52 @@ class Diagnosis {
     } else if (voters.length && 2 * up.length <= voters.length) {
       this.#add('noQuorum', `${this.#subject([this.#own.id])} reaches no quorum${because}`);
     } else if (voters.length && !this.#leader && 2 * unknown.length <= voters.length) {
-      // A member that requires an upgrade still votes and leads, so it is not the cause.
-      const sick = this.#cluster.reports.find(
-        ({condition}) => ![undefined, 'ready', 'no leader', 'upgrade required'].includes(condition),
-      );
-      const cause = because || (sick ? `: ${this.#notReady(sick.id)}` : '');
-      if (sick && !because) this.#explained.add(sick.id);
-      this.#add('noLeader', `the cluster has no leader${cause}`);
+      this.#addNoLeader(down.length ? because : '');
     } else if (down.length) {
       this.#add('down', `${areDown}; ${this.summary()}`);
     }
+  }
+
+  #haveStopped() {
+    return `${this.#subject(this.#stopped)} ${this.#stopped.length === 1 ? 'has' : 'have'} stopped`;
+  }
+
+  #addNoLeader(because) {
+    const cluster = this.#cluster;
+    const faulty = this.#ids.filter(id => cluster.isFaulty(id));
+    // A member that requires an upgrade still votes and leads, so it is not the cause.
+    const sick = faulty.find(
+      id => !['NO_LEADER', 'UPGRADE_REQUIRED'].includes(cluster.condition(id)),
+    );
+    if (because || faulty.length) {
+      if (sick && !because) this.#explained.add(sick);
+      const cause = because || (sick ? `: ${this.#describe(sick)}` : '');
+      this.#add('noLeader', `the cluster has no leader${cause}`);
+    } else {
+      this.#add('change', 'the cluster is electing a leader');
+    }
+  }
+
+  /** Names the members that have stopped in order, and those that have yet to connect. */
+  #checkAbsent() {
+    const cluster = this.#cluster;
+    const awaited = this.#ids.filter(id => cluster.absence(id) === 'connecting');
+    const are = awaited.length === 1 ? 'is' : 'are';
+    if (this.#stopped.length) {
+      this.#add('away', `${this.#haveStopped()}; ${this.summary()}`);
+    } else if (awaited.length && awaited.length === this.#ids.length - 1) {
+      this.#add('away', this.#connects(this.#own.id, awaited));
+    } else if (awaited.length) {
+      const isNew = awaited.every(id => cluster.role(id) === 'learner');
+      this.#add(
+        'away',
+        `${this.#subject(awaited)} ${are} ${isNew ? 'joining, but ' : ''}not connected yet; ${this.summary()}`,
+      );
+    }
+  }
+
+  #connects(id, peers) {
+    return `${this.#subject([id])} is connecting to ${this.#names(peers)}`;
   }
 
   #checkMember({id, gauges}) {
@@ -188,35 +240,47 @@ class Diagnosis {
         `an error has stopped ${plural(Number(failed), 'group')} on ${subject}`,
       );
     }
-    if (condition === undefined || condition === 'ready' || this.#explained.has(id)) return;
+    if (condition === undefined || condition === 'READY' || this.#explained.has(id)) return;
     // The other members have this condition too if their leader is short of space.
-    if (condition === NO_SPACE && id !== this.#shortestOfSpace()) return;
+    if (condition === 'NO_DISK_SPACE' && id !== this.#shortestOfSpace()) return;
+    if (condition === 'NO_LEADER' && (this.#has('noQuorum') || this.#has('noLeader'))) return;
     const snapshot = cluster.snapshots().find(({to}) => to === id);
-    if (condition === 'no leader') {
-      if (this.#has('noQuorum') || this.#has('noLeader')) return;
-      this.#add('leaderless', `${subject} has no leader${this.#cause(id)}`);
-    } else if (snapshot && TRANSIENT.includes(condition)) {
+    const kind = kindOf(condition);
+    if (snapshot && kind !== 'fault') {
       this.#addSnapshot(snapshot);
-    } else if (TRANSIENT.includes(condition)) {
-      this.#add('lag', `${subject} is ${condition}${this.#cause(id)}`);
+    } else if (condition === 'NO_LEADER') {
+      this.#addLeaderless(id);
+    } else if (cluster.isFaulty(id)) {
+      this.#add('notReady', this.#describe(id));
+    } else if (kind === 'lag') {
+      this.#add('lag', this.#describe(id) + this.#cause(id));
     } else {
-      this.#add(
-        'notReady',
-        this.#notReady(id) +
-          (condition.endsWith('no leader') ? this.#cause(id).replace(':', ';') : ''),
-      );
+      this.#add('change', this.#describe(id));
+    }
+  }
+
+  #addLeaderless(id) {
+    const cause = this.#cause(id);
+    const peers = this.#cluster.connectingPeers(id);
+    if (cause || this.#cluster.isFaulty(id)) {
+      this.#add('leaderless', this.#describe(id) + cause);
+    } else if (peers.length) {
+      this.#add('change', this.#connects(id, peers));
+    } else {
+      this.#add('change', `${this.#subject([id])} is waiting for a leader`);
     }
   }
 
   #shortestOfSpace() {
     return this.#cluster.reports
-      .filter(({condition}) => condition === NO_SPACE)
+      .filter(({id}) => this.#cluster.condition(id) === 'NO_DISK_SPACE')
       .sort((a, b) => a.gauges['node.disk.free'] - b.gauges['node.disk.free'])[0].id;
   }
 
-  #notReady(id) {
-    const condition = this.#cluster.condition(id).replace(/^(save|apply) stage/, 'its $&');
-    return `${this.#subject([id])} is not ready: ${condition}`;
+  /** Returns the sentence about a member's condition. */
+  #describe(id) {
+    const words = CONDITIONS.get(this.#cluster.condition(id))?.words;
+    return `${this.#subject([id])} ${words ?? `is not ready: ${this.#cluster.phrase(id)}`}`;
   }
 
   /** Returns the end of a sentence that names what is wrong between a member and its leaders. */
@@ -251,6 +315,7 @@ class Diagnosis {
       find('one-way') ??
       find('cut') ??
       find('blocked') ??
+      find('connecting') ??
       (saturated && {...saturated, state: 'saturated'})
     );
   }
@@ -273,13 +338,14 @@ class Diagnosis {
   }
 
   #checkLinks() {
-    const up = this.#ids.filter(id => !this.#down.includes(id));
-    up.forEach((one, i) => up.slice(i + 1).forEach(other => this.#checkLink(one, other)));
+    const ids = this.#ids;
+    ids.forEach((one, i) => ids.slice(i + 1).forEach(other => this.#checkLink(one, other)));
   }
 
   #checkLink(one, other) {
     if (this.#explained.has(pair(one, other))) return;
     const cluster = this.#cluster;
+    if (cluster.absence(one) || cluster.absence(other)) return;
     const {state, from, to} = this.#fault(one, other) ?? {};
     const between = `the link between ${this.#names([one, other])}`;
     const directed = `the link from ${this.#names([from])} to ${this.#names([to])}`;
@@ -295,10 +361,12 @@ class Diagnosis {
         'brokenLink',
         `${between} is one-way: ${this.#names([from])} cannot reach ${this.#names([to])}`,
       );
+    } else if (state === 'connecting') {
+      this.#add('change', this.#connects(from, [to]));
     } else if (state) {
       this.#add(state === 'saturated' ? state : 'brokenLink', `${directed} is ${state}`);
     } else if ([one, other].includes(this.#leader) && cluster.isSilent(follower)) {
-      if (cluster.condition(follower) === 'no leader') return;
+      if (cluster.condition(follower) === 'NO_LEADER') return;
       this.#add(
         'brokenLink',
         `${this.#subject([follower])} does not respond to the leader ${this.#names([this.#leader])}`,
@@ -321,7 +389,8 @@ class Diagnosis {
   #checkGroups() {
     const {atRisk, moves} = this.#own;
     if (this.#down.length) return;
-    if (atRisk?.count > 0) {
+    // A host that restarts puts its groups at risk until it has caught up.
+    if (atRisk?.count > 0 && !['away', 'change'].some(kind => this.#has(kind))) {
       this.#add('atRisk', `one more failure would stop ${plural(atRisk.count, 'group')}`);
     }
     const blocked = moves?.first?.find(({obstacle}) => obstacle);
@@ -330,7 +399,7 @@ class Diagnosis {
     // Each severe problem can leave a group without a leader, and so would be counted twice.
     if (this.#found.some(({kind}) => TONES[kind] === 'bad')) return;
     const [leaderless, unready] = ['host.leaderless.groups', 'host.unready.groups'].map(gauge =>
-      this.#ids.find(id => this.#cluster.staysPositive(id, gauge)),
+      this.#ids.find(id => this.#cluster.stays(id, ({gauges}) => gauges[gauge] > 0)),
     );
     if (leaderless) {
       this.#add('leaderless', `${this.#subject([leaderless])} has groups without a leader`);
@@ -355,7 +424,9 @@ class Diagnosis {
         'brokenLink',
         `the source “${inactive.source}” has no connection to ${this.#names([inactive.peer])}`,
       );
-    } else if (all.rate(DROPPED, HARMFUL) > 0) {
+    } else if (
+      all.rate(DROPPED, all.sources.length ? HARMFUL : {...HARMFUL, peer: 'unknown'}) > 0
+    ) {
       this.#add(
         'drops',
         `${all.sources.length ? 'this process' : this.#subject([this.#own.id])} has dropped messages`,
@@ -376,7 +447,7 @@ class Diagnosis {
       .filter(id => id && id !== '0');
     const unknown = [...new Set([...this.#ids, ...locals])].filter(id => !isKnown(id));
     if (unknown.length) {
-      const leads = this.#leader ? `; ${this.#names([this.#leader])} leads` : '';
+      const leads = this.#leader ? `; ${this.#leads()}` : '';
       const lacks = unknown.some(id => cluster.report(id)) ? 'a reported condition' : 'a report';
       this.#add(
         'unknown',

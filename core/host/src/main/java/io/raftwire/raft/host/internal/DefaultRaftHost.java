@@ -192,7 +192,8 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
 
   // The transport serves reports at once, and one without a condition would look healthy.
   private Mono<Void> startTransport() {
-    config.recorder().readiness(reconciler::condition);
+    config.recorder().readiness(() -> reconciler.readiness().condition());
+    config.recorder().readinessName(() -> reconciler.readiness().reason().cause().name());
     config
         .recorder()
         .cluster(() -> Objects.requireNonNull(store.identity(Catalog.GROUP)).cluster());
@@ -350,7 +351,7 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
     if (!report.getReady()) {
       report.addUnreadyGroups(Catalog.GROUP);
     }
-    String condition = reconciler.condition();
+    String condition = reconciler.readiness().condition();
     boolean ready = condition.equals(Condition.READY.label());
     report
         .setReady(ready)
@@ -383,7 +384,7 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
 
   @Override
   public boolean isReady() {
-    return reconciler.condition().equals(Condition.READY.label());
+    return reconciler.readiness().reason().cause() == Condition.READY;
   }
 
   @Override

@@ -232,8 +232,8 @@ final class Reconciler implements Ticker.Target {
 
   // ---- readiness and health
 
-  /** Returns "ready", or else the reason why this host is not. */
-  String condition() {
+  /** Returns the facts that decide whether this host is ready. */
+  HostReadiness readiness() {
     Phase phase = phase();
     DefaultRaftNode<?, ?, ?> started = node;
     NodeStatus.Condition own =
@@ -245,8 +245,7 @@ final class Reconciler implements Ticker.Target {
             host.isLogHung(),
             HostReadiness.firstAwaited(awaited, this::place),
             own,
-            own == NodeStatus.Condition.READY || groups.isAnyReady())
-        .condition();
+            own == NodeStatus.Condition.READY || groups.isAnyReady());
   }
 
   private Phase phase() {

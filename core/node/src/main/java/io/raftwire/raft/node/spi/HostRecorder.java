@@ -106,6 +106,14 @@ public interface HostRecorder {
   default void readiness(Supplier<String> condition) {}
 
   /**
+   * Provides the same as the name of an enum's constant, by which the dashboard decides.
+   *
+   * @hidden
+   */
+  @InternalApi
+  default void readinessName(Supplier<String> name) {}
+
+  /**
    * Provides the id of the cluster of hosts, which is the catalog's and not the transport's. It is
    * 0 while the host waits for a cluster. Called once, before the transport starts; the supplier
    * may be called on any thread.

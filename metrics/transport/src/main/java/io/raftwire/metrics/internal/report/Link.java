@@ -3,6 +3,7 @@
 package io.raftwire.metrics.internal.report;
 
 import io.raftwire.DropReason;
+import io.raftwire.LinkFailure;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerRecorder.Direction;
@@ -10,11 +11,11 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -24,10 +25,24 @@ import org.jspecify.annotations.Nullable;
 /** What a member knows about its connections to one peer. Thread-safe. */
 public final class Link {
 
+  /** Why a link may lack streams although nothing is wrong. A phase ends after the grace period. */
+  private enum Phase {
+    /** The peer is new to this process, or its streams have only just opened. */
+    CONNECTING,
+    /** The peer receives its first snapshot, from which it learns whom to connect to. */
+    JOINING,
+    /** The peer has ended its streams in order, which a crash or a cut cannot do. */
+    STOPPED
+  }
+
+  // As for the transport's warning about an inactive peer.
+  private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(30);
   // A link is saturated if its load delays messages by this much.
   private static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-  private static final long MIN_LOAD_BYTES = 4096;
-  private static final long WAIT_LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(3);
+  // More than the framing and the keepalives of an idle link between two checks.
+  static final long MIN_LOAD_BYTES = 4096;
+  // Long enough for a dashboard to get a later report of each member.
+  private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(3);
   // Per probe, so that the delay of a longer route is not taken for a queue for ever.
   private static final long ROUND_TRIP_AGEING_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
   // Covers two of the peer's probes, with the default settings.
@@ -48,12 +63,11 @@ public final class Link {
       new EnumMap<>(
           Map.of(Direction.SEND, new LinkTraffic(), Direction.RECEIVE, new LinkTraffic()));
 
-  private final LongAdder dropped = new LongAdder();
-
   // Guarded by this.
   private long sent;
   private long received;
   private long saved;
+  private long dropped;
   private long checkedSent;
   // The sent bytes minus the received ones, as of the last probe.
   private long probedBalance;
@@ -64,8 +78,12 @@ public final class Link {
   private @Nullable Duration roundTrip;
   private long minRoundTripNanos = Long.MAX_VALUE / 2;
   private boolean delaysProbes;
-  // As of the last check. It is null until the first stream, so that a start is no event.
-  private @Nullable Boolean wasUp;
+  private boolean loaded;
+  private @Nullable Phase phase;
+  private long phaseEnd;
+  private @Nullable Long firstStreamAt;
+  // The event that has announced the current outage.
+  private @Nullable String outage;
 
   public Link(
       String peer,
@@ -76,6 +94,7 @@ public final class Link {
     this.events = events;
     this.nanoTime = nanoTime;
     this.partitioned = partitioned;
+    enter(Phase.CONNECTING, GRACE_NANOS);
   }
 
   /** See {@link PeerRecorder#transferred}. */
@@ -102,10 +121,10 @@ public final class Link {
     events.accept(TimelineEvent.snapshot(peer, direction, bytes, failed));
   }
 
-  /** Counts dropped messages, unless their reason is harmless. */
-  public void dropped(DropReason reason, long messages) {
-    if (!HARMLESS_DROPS.contains(reason)) {
-      dropped.add(messages);
+  /** Counts dropped messages, unless their reason is harmless or an outage explains them. */
+  public synchronized void dropped(DropReason reason, long messages) {
+    if (!HARMLESS_DROPS.contains(reason) && isSettled()) {
+      dropped += messages;
     }
   }
 
@@ -114,15 +133,56 @@ public final class Link {
     saved += bytes;
   }
 
-  /** Notes that a stream has opened (1) or closed (-1). Its receiver has dialled it. */
-  public synchronized void streamChanged(Direction direction, int change) {
+  /** Notes that a stream has opened. Its receiver has dialled it. */
+  public synchronized void streamOpened(Direction direction) {
     if (direction == Direction.SEND) {
-      acceptedStreams += change;
+      acceptedStreams++;
     } else {
-      dialledStreams += change;
-      wasUp = Objects.requireNonNullElse(wasUp, true);
+      dialledStreams++;
+      firstStreamAt = Objects.requireNonNullElse(firstStreamAt, nanoTime.getAsLong());
       contactAt = null;
     }
+    // The peer's latest report may still be from the outage.
+    if (dialledStreams > 0 && acceptedStreams > 0) {
+      enter(Phase.CONNECTING, RECENT_NANOS);
+    }
+  }
+
+  /** See {@link PeerRecorder#streamClosed}. */
+  public synchronized void streamClosed(Direction direction, LinkFailure.Reason reason) {
+    if (direction == Direction.SEND) {
+      acceptedStreams--;
+      return;
+    }
+    dialledStreams--;
+    if (reason == LinkFailure.Reason.CLOSED_BY_PEER) {
+      enter(Phase.STOPPED, GRACE_NANOS);
+    } else if (phase != Phase.STOPPED) {
+      phase = null;
+    }
+  }
+
+  private void enter(Phase next, long nanos) {
+    phase = next;
+    phaseEnd = nanoTime.getAsLong() + nanos;
+  }
+
+  private @Nullable Phase phase() {
+    return nanoTime.getAsLong() - phaseEnd < 0 ? phase : null;
+  }
+
+  // Until then, delays and drops are those of the messages that have waited for the streams.
+  private boolean isSettled() {
+    return dialledStreams > 0 && phase() == null;
+  }
+
+  synchronized boolean wasConnected() {
+    return firstStreamAt != null;
+  }
+
+  /** Notes that the application has {@code added} or {@code removed} the peer. */
+  public void membershipChanged(String name) {
+    events.accept(new TimelineEvent(TimelineEvent.Kind.MEMBERSHIP, name, peer, 0));
   }
 
   /** See {@link PeerRecorder#lane}. */
@@ -142,7 +202,7 @@ public final class Link {
   private void waited(long nanos) {
     if (nanos >= MAX_DELAY_NANOS) {
       synchronized (this) {
-        longWaitAt = nanoTime.getAsLong();
+        longWaitAt = isSettled() ? Long.valueOf(nanoTime.getAsLong()) : null;
       }
     }
   }
@@ -167,23 +227,34 @@ public final class Link {
     return partitioned.test(Direction.SEND) || partitioned.test(Direction.RECEIVE);
   }
 
-  /** Emits an event if the link was cut or restored since the last call, or if it is saturated. */
+  /** Emits an event if an outage has begun or ended since the last call, or if it is saturated. */
   void check() {
     checkStalls();
+    traffic(Direction.RECEIVE).checkUnfinished();
     long queued = lanes.values().stream().mapToLong(watched -> watched.lane.bytes()).sum();
     boolean partition = isPartitioned();
+    boolean sendsSnapshot = traffic(Direction.SEND).hasSnapshot();
     synchronized (this) {
       boolean up = dialledStreams > 0 && !partition;
-      if (wasUp != null && wasUp != up) {
-        events.accept(new TimelineEvent(TimelineEvent.Kind.LINK, up ? "restored" : "cut", peer, 0));
+      if (wasConnected()) {
+        announce(up ? null : phase() == Phase.STOPPED ? "stopped" : "cut");
+      } else if (sendsSnapshot) {
+        enter(Phase.JOINING, GRACE_NANOS);
       }
-      wasUp = wasUp == null ? null : Boolean.valueOf(up);
-      // The heartbeats of an idle link also wait, during a reconnect or a pause of the process.
-      boolean loaded = queued + sent - checkedSent >= MIN_LOAD_BYTES;
+      // The heartbeats of an idle link also wait, during a pause of either process.
+      loaded = queued + sent - checkedSent >= MIN_LOAD_BYTES;
       checkedSent = sent;
-      if (up && loaded && state().equals("saturated")) {
+      if (up && isSaturated()) {
         events.accept(new TimelineEvent(TimelineEvent.Kind.SATURATION, "saturated", peer, 0));
       }
+    }
+  }
+
+  private void announce(@Nullable String now) {
+    if (!Objects.equals(now, outage)) {
+      String name = now != null ? now : "stopped".equals(outage) ? "restarted" : "restored";
+      events.accept(new TimelineEvent(TimelineEvent.Kind.LINK, name, peer, 0));
+      outage = now;
     }
   }
 
@@ -200,7 +271,7 @@ public final class Link {
     checkStalls();
     Map<String, Object> json = figures();
     traffic.forEach((direction, one) -> one.describe(direction.label() + ".", json));
-    json.put("dropped", dropped.sum());
+    json.put("thin", traffic(Direction.RECEIVE).isThin());
     json.put("dropsSent", partitioned.test(Direction.SEND));
     json.put("dropsReceived", partitioned.test(Direction.RECEIVE));
     return json;
@@ -219,6 +290,11 @@ public final class Link {
   private synchronized Map<String, Object> figures() {
     Map<String, Object> json =
         new TreeMap<>(Map.of("state", state(), "sent", sent, "received", received, "saved", saved));
+    json.put("dropped", dropped);
+    Optional.ofNullable(phase()).ifPresent(now -> json.put("phase", now));
+    if (firstStreamAt != null) {
+      json.put("since", TimeUnit.NANOSECONDS.toMillis(firstStreamAt));
+    }
     if (roundTrip != null && dialledStreams > 0) {
       json.put("rtt", roundTrip.toNanos() / 1e9);
     }
@@ -235,7 +311,11 @@ public final class Link {
       // Bytes alone may be a proxy's refusals, and an open stream alone may lead nowhere.
       return acceptedStreams > 0 && isWithin(contactAt, CONTACT_LIFETIME_NANOS) ? "one-way" : "cut";
     }
-    return delaysProbes || isWithin(longWaitAt, WAIT_LIFETIME_NANOS) ? "saturated" : "connected";
+    return isSaturated() ? "saturated" : "connected";
+  }
+
+  private boolean isSaturated() {
+    return loaded && (delaysProbes || isWithin(longWaitAt, RECENT_NANOS));
   }
 
   private boolean isWithin(@Nullable Long time, long nanos) {

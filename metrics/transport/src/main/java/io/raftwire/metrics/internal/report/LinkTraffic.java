@@ -6,6 +6,7 @@ import io.raftwire.MessageClass;
 import io.raftwire.PeerChannel;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** What one direction of a link carries: bytes by class and channel, and snapshots. Thread-safe. */
@@ -13,6 +14,9 @@ public final class LinkTraffic {
 
   private static final MessageClass[] CLASSES = MessageClass.values();
   private static final PeerChannel[] CHANNELS = PeerChannel.values();
+  // Framing and TLS multiply the size of a stream's smallest messages, but by less than this.
+  private static final int MAX_FRAMING_FACTOR = 20;
+  private static final int RECENT_CHECKS = 0b11111;
 
   private final AtomicLongArray totals = new AtomicLongArray(CLASSES.length);
   private final AtomicLongArray wire = new AtomicLongArray(CHANNELS.length);
@@ -21,6 +25,11 @@ public final class LinkTraffic {
   private int transfers;
   private long progress;
   private long size; // It is negative if one of the sizes is unknown.
+
+  // Guarded by this. The bytes of the streams and of their whole messages, as of the last check.
+  private long streamed;
+  private long completed;
+  private int unfinished; // A bit for each check at which the former had grown far more.
 
   LinkTraffic() {}
 
@@ -41,6 +50,26 @@ public final class LinkTraffic {
   @SuppressWarnings("EnumOrdinal") // The array is private, and has the same order.
   void transferred(PeerChannel channel, long bytes) {
     wire.addAndGet(channel.ordinal(), bytes);
+  }
+
+  @SuppressWarnings("EnumOrdinal") // The array is private, and has the same order.
+  synchronized void checkUnfinished() {
+    long bytes = wire.get(PeerChannel.MSGAPP.ordinal()) + wire.get(PeerChannel.MESSAGE.ordinal());
+    long whole = IntStream.range(0, CLASSES.length).mapToLong(totals::get).sum();
+    whole -= totals.get(MessageClass.SNAPSHOT.ordinal());
+    long explained = Math.max(Link.MIN_LOAD_BYTES, MAX_FRAMING_FACTOR * (whole - completed));
+    unfinished = (unfinished << 1) | (bytes - streamed > explained ? 1 : 0);
+    streamed = bytes;
+    completed = whole;
+  }
+
+  /** Returns whether a message needs seconds to pass. */
+  synchronized boolean isThin() {
+    return Integer.bitCount(unfinished & RECENT_CHECKS) > 1;
+  }
+
+  synchronized boolean hasSnapshot() {
+    return transfers > 0;
   }
 
   /** Notes the start of a transfer, whose size in bytes is negative if it is unknown. */

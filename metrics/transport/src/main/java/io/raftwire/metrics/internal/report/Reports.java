@@ -35,10 +35,12 @@ import reactor.core.publisher.Mono;
  * Thread-safe. A report looks like this:
  *
  * <pre>
- * {"id": "1", "time": 81234, "condition": "ready", "committed": 1200, "applied": 1190,
+ * {"id": "1", "time": 81234, "condition": "ready", "conditionName": "READY",
+ *  "committed": 1200, "applied": 1190,
  *  "gauges": {"member.lag/2": 5.0, "node.disk.free": 1.0E10},
  *  "links": {"2": {"urls": "http://b:2380", "state": "connected", "rtt": 0.0004,
  *                  "sent": 9000, "received": 4000, "saved": 0,
+ *                  "since": 2100, "phase": "CONNECTING", "thin": false,
  *                  "send.append": 7000, "receive.proposal": 3000,
  *                  "send.wire.msgapp": 7200, "dropped": 0,
  *                  "dropsSent": false, "dropsReceived": false}},
@@ -55,6 +57,12 @@ import reactor.core.publisher.Mono;
  * number of messages that were dropped for a harmful reason. The snapshots are those in transit,
  * with a size of -1 if it is unknown. The events are those of the last hour, and at most 40 of each
  * {@link TimelineEvent.Kind}. Older members report no {@link AuthenticationFailures}.
+ *
+ * <p>The {@code condition} is a phrase to be shown, and a reader decides by its enum's name. A link
+ * has the time {@code since} which this process has had streams of the peer, and a {@code phase}
+ * while a lack of streams is no fault. It is {@code thin} if a message from the peer needs seconds
+ * to arrive. Older members report none of those, and their pages refuse a report with a new value
+ * of {@code state}.
  *
  * <p>A host also names its {@code cluster}, because clusters of hosts may share the transport's id.
  * Its {@code stopped} and {@code atRisk} have the {@code count} and the {@code first} ids of such
@@ -164,6 +172,10 @@ public final class Reports {
   /** Adds a peer, and checks its link for events once a second until the result is disposed. */
   public Disposable add(MemberId local, Link link, Supplier<PeerUrls> urls, Mono<String> report) {
     Peer peer = new Peer(local, link, urls, report);
+    // At its start, a member adds all its peers before it connects to one.
+    if (peersOf(local).stream().anyMatch(other -> other.link.wasConnected())) {
+      link.membershipChanged("added");
+    }
     peers.add(peer);
     return Disposables.composite(
         () -> peers.remove(peer),

@@ -16,6 +16,7 @@ public record TimelineEvent(Kind kind, String name, String peer, long amount) {
   /** Each kind has its own bound, so that a flood of one does not displace the others. */
   public enum Kind {
     LINK(false),
+    MEMBERSHIP(false),
     ELECTION(false),
     STAGE(false),
     GROUP_ELECTION(true),

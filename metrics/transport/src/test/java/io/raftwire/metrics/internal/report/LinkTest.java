@@ -4,6 +4,7 @@ package io.raftwire.metrics.internal.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.LinkFailure.Reason;
 import io.raftwire.MessageClass;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
@@ -25,7 +26,7 @@ class LinkTest {
   void theRefusalsOfAProxyAreNoConnectionFromThePeer() {
     link.transferred(PeerChannel.MESSAGE, Direction.RECEIVE, 100);
     assertThat(stateAfter(0)).isEqualTo("cut");
-    link.streamChanged(Direction.SEND, 1);
+    link.streamOpened(Direction.SEND);
     assertThat(stateAfter(0)).isEqualTo("one-way");
     assertThat(stateAfter(11_000)).isEqualTo("cut");
   }
@@ -41,7 +42,7 @@ class LinkTest {
 
   @Test
   void aLaneThatDoesNotMoveIsSaturated() {
-    link.streamChanged(Direction.RECEIVE, 1);
+    link.streamOpened(Direction.RECEIVE);
     link.lane(
         PeerChannel.MSGAPP,
         new PeerRecorder.Lane() {
@@ -68,7 +69,7 @@ class LinkTest {
 
   @Test
   void aLongerRouteIsNotSaturatedForEver() {
-    link.streamChanged(Direction.RECEIVE, 1);
+    link.streamOpened(Direction.RECEIVE);
     link.probed(Duration.ofMillis(1));
     for (int probe = 0; probe < 100; probe++) {
       link.transferred(PeerChannel.MESSAGE, Direction.SEND, 1000);
@@ -80,14 +81,14 @@ class LinkTest {
   @Test
   void aCutAndItsEndAreEventsButTheFirstConnectionIsNone() {
     link.check();
-    link.streamChanged(Direction.RECEIVE, 1);
+    link.streamOpened(Direction.RECEIVE);
     link.check();
     assertThat(events).isEmpty();
 
-    link.streamChanged(Direction.RECEIVE, -1);
+    link.streamClosed(Direction.RECEIVE, Reason.BROKEN);
     link.check();
     link.check();
-    link.streamChanged(Direction.RECEIVE, 1);
+    link.streamOpened(Direction.RECEIVE);
     link.check();
     partitioned = true;
     link.check();
@@ -128,7 +129,7 @@ class LinkTest {
 
   @Test
   void aDelayIsAnEventOnlyUnderLoad() {
-    link.streamChanged(Direction.RECEIVE, 1);
+    link.streamOpened(Direction.RECEIVE);
     link.queued(PeerChannel.MESSAGE, Duration.ofSeconds(2).toNanos());
     link.transferred(PeerChannel.MESSAGE, Direction.SEND, 400);
     link.check();

@@ -43,6 +43,14 @@ public record HostReadiness(
     STOPPING
   }
 
+  /** A constant by which a program decides, and its phrase for an operator. */
+  public record Reason(Enum<?> cause, String phrase) {}
+
+  private enum Cause {
+    LOG_HANGS,
+    AWAITING_REPLICA
+  }
+
   /** What a group means for a host that awaits it. */
   public enum Place {
     /** The replica votes and has caught up, or the group no longer needs this host. */
@@ -98,21 +106,28 @@ public record HostReadiness(
 
   /** Returns "ready", or else the reason why the host is not. */
   public String condition() {
+    return reason().phrase();
+  }
+
+  /** Returns the same with the constant that has decided. */
+  public Reason reason() {
     if (phase == Phase.STARTING || phase == Phase.STOPPING) {
-      return phase == Phase.STARTING ? "starting" : "stopping";
-    } else if (stalled) {
-      return Condition.STALLED.label();
-    } else if (shortOfSpace) {
-      return Condition.NO_DISK_SPACE.label();
+      return new Reason(phase, phase == Phase.STARTING ? "starting" : "stopping");
+    } else if (stalled || shortOfSpace) {
+      Condition own = stalled ? Condition.STALLED : Condition.NO_DISK_SPACE;
+      return new Reason(own, own.label());
     } else if (hung) {
-      return "the write-ahead log hangs";
+      return new Reason(Cause.LOG_HANGS, "the write-ahead log hangs");
     } else if (phase == Phase.CATCHING_UP || !serves) {
-      return "catalog: " + (catalog == Condition.READY ? "catching up" : catalog.label());
+      return catalog == Condition.READY
+          ? new Reason(Phase.CATCHING_UP, "catalog: catching up")
+          : new Reason(catalog, "catalog: " + catalog.label());
     } else if (phase == Phase.RESTORING) {
-      return "restoring a backup";
+      return new Reason(phase, "restoring a backup");
     }
     return awaited
         .map(group -> "the replica of group " + group + " is missing or not ready")
-        .orElse(Condition.READY.label());
+        .map(phrase -> new Reason(Cause.AWAITING_REPLICA, phrase))
+        .orElse(new Reason(Condition.READY, Condition.READY.label()));
   }
 }

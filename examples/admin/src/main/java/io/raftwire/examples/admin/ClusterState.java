@@ -1,0 +1,148 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Combines what the members report of themselves and of their ends of the links, as the dashboard's
+ * cluster.js does. The cases in cluster-states.json test both.
+ *
+ * @param reports the current reports by their members' ids
+ */
+record ClusterState(Map<String, JsonNode> reports) {
+
+  static final Set<String> FLOWING = Set.of("connected", "saturated");
+
+  JsonNode report(String id) {
+    return reports.getOrDefault(id, MissingNode.getInstance());
+  }
+
+  /** Returns a member's own description of its link to a peer. */
+  JsonNode end(String id, String peer) {
+    return report(id).path("links").path(peer);
+  }
+
+  /** Returns a member's condition, or what the others know of one that does not report. */
+  String member(String id) {
+    String state =
+        reports.containsKey(id) ? report(id).path("condition").asText("running") : absence(id);
+    return state + (receivesSnapshot(id) ? ", receives a snapshot" : "");
+  }
+
+  private boolean receivesSnapshot(String id) {
+    return report(id).path("snapshots").findValuesAsText("direction").contains("receive")
+        || reports.values().stream()
+            .flatMap(report -> report.path("snapshots").valueStream())
+            .anyMatch(one -> is(one, "direction", "send") && is(one, "peer", id));
+  }
+
+  private String absence(String id) {
+    List<JsonNode> ends =
+        reports.keySet().stream().map(other -> end(other, id)).filter(JsonNode::isObject).toList();
+    List<String> phases =
+        ends.stream().filter(ClusterState::isCut).map(end -> end.path("phase").asText()).toList();
+    if (!reports.containsKey(id) && phases.contains("STOPPED")) {
+      return "stopped";
+    } else if (reports.containsKey(id) || phases.size() < ends.size()) {
+      return "unknown";
+    } else if (phases.contains("JOINING") || !(phases.isEmpty() || phases.contains(""))) {
+      return "connecting";
+    }
+    // A single report cannot show whether a peer is down or its reporter is cut off.
+    return reports.size() > 1 ? "down" : "unknown";
+  }
+
+  /** Returns the state of what one member sends to another. */
+  String link(String from, String to) {
+    JsonNode own = end(from, to);
+    JsonNode other = end(to, from);
+    Optional<String> absence =
+        Stream.of("down", "connecting", "stopped")
+            .filter(List.of(absence(from), absence(to))::contains)
+            .findFirst();
+    if (absence.isPresent()) {
+      return absence.get();
+    } else if (drops(own, other)) {
+      return drops(other, own) ? "cut" : "one-way";
+    }
+    String state = combine(own, other);
+    boolean isBroken = !state.equals("unknown") && !FLOWING.contains(state);
+    return isBroken && (expects(from, own) || expects(to, other)) ? "connecting" : state;
+  }
+
+  // A joining member learns of its peers as it catches up.
+  private boolean expects(String id, JsonNode end) {
+    return end.isObject()
+        ? end.has("phase")
+        : !report(id).path("condition").asText("ready").equals("ready");
+  }
+
+  private static String combine(JsonNode own, JsonNode other) {
+    JsonNode known = own.isObject() ? own : other;
+    String state = known.path("state").asText("unknown");
+    if (known.has("blocked") && (own.isObject() ? FLOWING.contains(state) : !isCut(other))) {
+      return "blocked";
+    } else if (state.equals("connected") && other.path("thin").asBoolean()) {
+      return "saturated";
+    } else if (own.isObject()) {
+      return isCut(own) && FLOWING.contains(other.path("state").asText()) ? "one-way" : state;
+    }
+    return other.isObject() && !isCut(other) ? "connected" : state;
+  }
+
+  private static boolean drops(JsonNode sender, JsonNode receiver) {
+    return sender.path("dropsSent").asBoolean() || receiver.path("dropsReceived").asBoolean();
+  }
+
+  private static boolean isCut(JsonNode end) {
+    return is(end, "state", "cut");
+  }
+
+  private static boolean is(JsonNode object, String field, String value) {
+    return object.path(field).asText().equals(value);
+  }
+
+  /** Returns the role of a member, but not of a host. Its own report decides whether it votes. */
+  @Nullable String role(String id) {
+    if (leader().map(id::equals).orElseGet(() -> gauge("member.leader", id).contains(1))) {
+      return "leader";
+    }
+    List<Integer> votes = gauge("member.voter", id);
+    return votes.isEmpty() ? null : votes.getFirst() == 1 ? "follower" : "learner";
+  }
+
+  private List<Integer> gauge(String name, String id) {
+    String key = name + "/" + id;
+    return (report(id).path("gauges").has(key) ? List.of(report(id)) : reports.values())
+        .stream().flatMap(report -> report.path("gauges").optional(key).stream()).map(JsonNode::asInt).toList();
+  }
+
+  // A deposed leader may not know of its successor yet.
+  private Optional<String> leader() {
+    return reports.keySet().stream()
+        .filter(id -> report(id).path("gauges").path("member.leader/" + id).asInt() == 1)
+        .max(Comparator.comparing(id -> report(id).path("gauges").path("node.term").asLong()));
+  }
+
+  /** Returns the lag that the leader reports for a member, or the largest of a host's replicas. */
+  @Nullable Long lag(String id) {
+    List<Long> all =
+        Stream.concat(
+                reports.values().stream().map(report -> report.path("lags").path(id)),
+                leader().stream().map(one -> report(one).path("gauges").path("member.lag/" + id)))
+            .filter(JsonNode::isNumber)
+            .map(JsonNode::asLong)
+            .toList();
+    return all.isEmpty() || all.contains(-1L) ? null : Collections.max(all);
+  }
+}
