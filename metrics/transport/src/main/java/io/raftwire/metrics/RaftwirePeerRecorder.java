@@ -85,7 +85,7 @@ final class RaftwirePeerRecorder implements PeerRecorder {
 
   @Override
   public void removed() {
-    link.membershipChanged("removed");
+    link.removed();
     lifecycle.removed.run();
   }
 

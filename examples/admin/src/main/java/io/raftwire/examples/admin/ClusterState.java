@@ -32,6 +32,13 @@ record ClusterState(Map<String, JsonNode> reports) {
     return report(id).path("links").path(peer);
   }
 
+  /** Nodes keep a removed member as a peer for some seconds, so that it learns of its removal. */
+  boolean wasRemoved(String id) {
+    return !reports.containsKey(id)
+        && gauge("member.voter", id).isEmpty()
+        && reports.keySet().stream().anyMatch(other -> !gauge("member.voter", other).isEmpty());
+  }
+
   /** Returns a member's condition, or what the others know of one that does not report. */
   String member(String id) {
     String state =

@@ -165,6 +165,7 @@ final class ClusterWatch {
       ids.addAll(peers.keySet());
     }
     // A removed member would otherwise be requested for ever.
+    ids.removeIf(new ClusterState(reports)::wasRemoved);
     urls.keySet().retainAll(ids);
     reportedAt.keySet().retainAll(ids);
   }

@@ -126,6 +126,28 @@ class AdminSecretTest {
 
   @Test
   @Tag("long")
+  void aMemberWithAnotherSecretIsNotCalledDown() {
+    String second = "https://127.0.0.1:" + Ports.free();
+    String members = "1=" + secure + ",2=" + second;
+    start(1, secure, members, false);
+    RaftNode<Long, Long, Lab.Sum> odd = start(2, second, members, false);
+    found(secure);
+    odd.stop().block(Lab.PATIENCE);
+    Object[] status = {"status", TIMEOUT, "--url", secure, "--secret-file", secret};
+    assertThat(lab.ok(status)).contains("member 2 is down");
+
+    Path right = secret;
+    secret = other;
+    start(2, second, members, false);
+
+    assertThat(lab.ok(status))
+        .contains("member 2 cannot authenticate", "a secret or certificate is wrong or missing")
+        .doesNotContain("down");
+    watch(secure, "--secret-file=" + right, output -> output.contains("cannot authenticate, has"));
+  }
+
+  @Test
+  @Tag("long")
   void duringAMoveAnHttpUrlIsDialledOnlyIfTheOperatorGivesOne() {
     String members = "1=" + secure + ",2=" + plain;
     start(1, secure, members, true);
@@ -173,7 +195,7 @@ class AdminSecretTest {
         .doesNotContain("hunter2");
   }
 
-  private void start(int id, String url, String members, boolean moving) {
+  private RaftNode<Long, Long, Lab.Sum> start(int id, String url, String members, boolean moving) {
     PeerTls tls = PeerTls.fromSecret(secret);
     RaftNode<Long, Long, Lab.Sum> node =
         lab.start(
@@ -184,6 +206,7 @@ class AdminSecretTest {
                 .transport(
                     RaftHttpTransport.factory(http -> http.tls(tls).allowUnauthenticated(moving))));
     node.start().block(Lab.PATIENCE);
+    return node;
   }
 
   private void found(String url) {

@@ -50,9 +50,8 @@ class AdminWatchTest {
   // The cluster id of each fake member that responds.
   private final Map<Integer, String> clusters = new ConcurrentHashMap<>();
   private final Map<Integer, String> urls = new ConcurrentHashMap<>();
-  // Further JSON members of the fake members' reports, and of their links.
+  // Further JSON members of the fake members' reports.
   private final Map<Integer, String> details = new ConcurrentHashMap<>();
-  private volatile String linkDetails = "";
   private final AtomicLong requestsToSecond = new AtomicLong();
   private volatile boolean secondHangs;
   private volatile boolean secondIsRemoved;
@@ -103,13 +102,13 @@ class AdminWatchTest {
       assertThat(values(all, "freeDisk")).allMatch(free -> free.matches("[\\d.]+ [MGT]iB"));
 
       nodes.get(0).kill().then(nodes.get(1).kill()).block(Lab.PATIENCE);
-      JsonNode rest =
-          await(
+      await(
               now ->
-                  now.at("/members/0/state").asText().matches("down, last report \\d+ s ago")
+                  now.at("/members/0/state").asText().matches("unknown, last report \\d+ s ago")
                       && now.at("/members/2/state").asText().contains("leader")
                       && now.at("/members/0/lag").isNull());
-      assertThat(rest.at("/links/2/to 1").asText()).isEqualTo("down");
+      // As on the page, a single report cannot show who is cut off.
+      await(now -> now.at("/links/2/to 1").asText().equals("cut"));
     }
   }
 
@@ -210,36 +209,10 @@ class AdminWatchTest {
   }
 
   @Test
-  void showsABlockedLinkFromEitherReport() {
-    linkDetails = "\"blocked\": true,";
+  void showsTheRateThatTheReceiverCounts() {
     watchFakeMembers();
 
-    clusters.remove(2);
-    awaitOnlyFirstWithLinks("blocked", "blocked");
-  }
-
-  @Test
-  @Tag("long")
-  void showsAnInjectedPartitionFromEitherReport() {
-    linkDetails = "\"dropsSent\": true,";
-    watchFakeMembers();
-    await(now -> now.at("/links/0/to 2").asText().equals("cut"));
-
-    clusters.remove(2);
-    awaitOnlyFirstWithLinks("one-way", "500.0 B/s, 2.0 ms");
-
-    linkDetails = "\"dropsSent\": true, \"dropsReceived\": true,";
-    awaitOnlyFirstWithLinks("cut", "cut");
-  }
-
-  @Test
-  @Tag("long")
-  void showsTheLargestLagOfAHostUnlessOneIsUnknown() {
-    details.put(1, "\"lags\": {\"1\": 0, \"2\": 9},");
-    details.put(2, "\"lags\": {\"1\": -1, \"2\": 4},");
-    watchFakeMembers();
-
-    await(now -> now.at("/members/0/lag").isNull() && now.at("/members/1/lag").asInt() == 9);
+    await(now -> now.at("/links/0/to 2").asText().equals("500.0 B/s, 2.0 ms, 3.0 KiB saved"));
   }
 
   @Test
@@ -328,10 +301,10 @@ class AdminWatchTest {
   private String fakeReport(int id, long seconds) {
     String link =
         """
-        "%s": {%s "urls": "%s", "state": "connected",
+        "%s": {"urls": "%s", "state": "connected",
          "rtt": 0.002, "sent": %s, "received": %s, "saved": 3072}
         """
-            .formatted(3 - id, linkDetails, urls.get(3 - id), 1000 * seconds, 500 * seconds);
+            .formatted(3 - id, urls.get(3 - id), 1000 * seconds, 500 * seconds);
     return "{%s \"id\": \"%s\", \"time\": %s, \"links\": {%s}}"
         .formatted(details.getOrDefault(id, ""), id, 1000 * seconds, secondIsRemoved ? "" : link);
   }

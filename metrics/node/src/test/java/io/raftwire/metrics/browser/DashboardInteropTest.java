@@ -69,6 +69,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -162,7 +163,7 @@ class DashboardInteropTest {
 
     receiver.stop().block(SOON);
     assertThat(page.locator("#links tr.peer[data-state=disconnected]")).hasCount(1);
-    assertThat(page.locator("#timeline")).containsText("The link between 1 and 2 was cut");
+    assertThat(page.locator("#timeline")).containsText("Member 2 stopped");
 
     dashboard.close();
     assertThat(page.locator("#live")).hasText("no connection");
@@ -202,7 +203,8 @@ class DashboardInteropTest {
     links.get("2>3").close();
     links.get("3>2").close();
     links.get("3>4").close();
-    members.get(4).stop().block(SOON);
+    // To the others, this is a crash.
+    links.entrySet().stream().filter(link -> link.getKey().contains("5")).forEach(link -> link.getValue().close());
     // The receiver dials the stream.
     links.get("4>2").trickle(16 << 10, Duration.ofMillis(16));
     Message large = Payloads.bulk(MemberId.of(4), ByteString.copyFrom(new byte[256 << 10]));
@@ -519,6 +521,60 @@ class DashboardInteropTest {
         .filter(node -> !node.id().equals(leader))
         .forEach(node -> node.kill().block(SOON));
     assertTotals(page, registries.get(index));
+  }
+
+  @Test
+  void aRollingRestartShowsNothingRedAndNoEventAboutTheNetwork() {
+    List<String> urls = urls();
+    List<MeterRegistry> registries = new ArrayList<>();
+    List<RaftNode<String, String, Discard>> nodes = new ArrayList<>();
+    for (int id = 1; id <= 3; id++) {
+      registries.add(new SimpleMeterRegistry());
+      nodes.add(node(id, urls, registries.getLast()));
+    }
+    Flux.fromIterable(nodes).flatMap(node -> node.start().then(node.found())).blockLast(SOON);
+    int leader =
+        (int) await().until(() -> nodes.get(0).status().leader(), Optional::isPresent).orElseThrow().value();
+    int follower = leader % 3 + 1;
+    MeterRegistry third = registries.get(follower % 3);
+    Page page = open(dashboard(third).serve(0), 1280, ColorScheme.DARK);
+    Locator verdict = page.locator("#verdict");
+    assertThat(verdict).containsText("3 of 3 members are ready");
+    page.evaluate(
+        """
+        () => {
+          const red = '#verdict[data-tone=bad], #timeline [data-tone=bad], #members [data-state="not ready"], '
+            + '#matrix :is([data-state=cut], [data-state=one-way], [data-state=down])';
+          window.alarms = new Set();
+          new MutationObserver(() => document.querySelectorAll(red).forEach(one => alarms.add(one.textContent)))
+            .observe(document.body, {subtree: true, childList: true, attributes: true});
+        }\
+        """);
+
+    for (int id : List.of(leader, follower)) {
+      nodes.get(id - 1).stop().block(SOON);
+      assertThat(verdict).containsText("Member " + id + " has stopped; 2 of 3 members are ready");
+      assertThat(page.locator("#matrix td[data-state=stopped]")).hasCount(4);
+      assertThat(page.locator("#timeline")).containsText("Member " + id + " stopped");
+      node(id, urls, new SimpleMeterRegistry()).start().block(SOON);
+      assertThat(verdict).containsText("3 of 3 members are ready");
+      assertThat(page.locator("#timeline")).containsText("Member " + id + " started again");
+    }
+
+    assertThat(page.evaluate("[...alarms]")).isEqualTo(List.of());
+    assertThat(page.locator("#timeline")).not().containsText(Pattern.compile("link|reachable"));
+  }
+
+  private RaftNode<String, String, Discard> node(int id, List<String> urls, MeterRegistry meters) {
+    RaftNode<String, String, Discard> node =
+        RaftNode.builder(MemberId.of(id), new Discard(), Codec.STRING, Codec.STRING)
+            .directory(directory.resolve("node-" + id))
+            .initialMembers(members(urls))
+            .transport(RaftHttpTransport.factory())
+            .recorder(RaftwireMetrics.of(meters))
+            .build();
+    resources.push(() -> node.kill().block(SOON));
+    return node;
   }
 
   @Test

@@ -55,6 +55,7 @@ class HostReportTest {
   void aHostThatIsNotReadySaysWhy() {
     RaftHost<String, String, Discard> host = start("host");
     assertThat(reported("condition")).isEqualTo("catalog: no leader");
+    assertThat(reported("conditionName")).isEqualTo("NO_LEADER");
 
     host.found().then(host.createGroup(7).retryWhen(AFTER_PAUSE)).block(WAIT);
     eventually(() -> assertThat(reported("condition")).isEqualTo("ready"));
@@ -64,6 +65,7 @@ class HostReportTest {
 
     host.stop().block(WAIT);
     assertThat(reported("condition")).isEqualTo("stopping");
+    assertThat(reported("conditionName")).isEqualTo("STOPPING");
 
     start("host");
     eventually(() -> assertThat(whenAGroupStarted).isEqualTo("starting"));

@@ -61,8 +61,20 @@ export class Cluster {
     this.reports = [...this.#ages.keys()].map(id => this.report(id)).filter(Boolean);
     const peers = this.reports.flatMap(report => [report.id, ...Object.keys(report.links)]);
     // A member's transport may have no recorder, and then its report has no links.
-    this.ids = [...new Set([...peers, ...this.#members()])];
+    this.ids = [...new Set([...peers, ...this.#members()])].filter(id => !this.#wasRemoved(id));
     this.#noteSnapshots();
+  }
+
+  /** Nodes keep a removed member as a peer for some seconds, so that it learns of its removal. */
+  #wasRemoved(id) {
+    const own = this.report(this.local);
+    const listed = this.reports.flatMap(membersIn);
+    return (
+      (!this.report(id) && listed.length > 0 && !listed.includes(id)) ||
+      // The peers' reports may be from before the removal.
+      (!own?.links[id] &&
+        listOf(own?.events, MAX_EVENTS).some(({name, peer}) => name === 'removed' && peer === id))
+    );
   }
 
   /**
@@ -178,7 +190,7 @@ export class Cluster {
       peer =>
         peer !== id &&
         [this.link(id, peer), this.link(peer, id)].some(({state}) => state === 'connecting'),
-    );
+    ).sort(compareIds);
   }
 
   /** Returns a member's condition in its own words, which may have details. */
@@ -193,8 +205,12 @@ export class Cluster {
   }
 
   #members() {
-    const names = Object.keys(this.report(this.local)?.gauges ?? {});
-    return names.filter(name => name.startsWith('member.voter/')).map(name => name.split('/')[1]);
+    return membersIn(this.report(this.local));
+  }
+
+  /** Returns whether this member knows the members, and is none of them. */
+  isOutsider() {
+    return this.#members().length > 0 && !this.#members().includes(this.local);
   }
 
   /** Returns the voters that this member knows of. Hosts and transports have none. */
@@ -390,6 +406,7 @@ export class Cluster {
     const reports = this.#recent.get(this.#leader()?.id) ?? [];
     const rate = name => rateOf(reports, id, name, SILENT_MILLIS);
     return (
+      !reports.at(-1)?.links[id]?.phase &&
       rate('send.heartbeat') > 0 && rate('receive.heartbeat') === 0 && rate('receive.append') === 0
     );
   }
@@ -462,6 +479,11 @@ function linkState(own, other) {
   if (own) return own.state === 'cut' && FLOWING.includes(other?.state) ? 'one-way' : own.state;
   return other ? (other.state === 'cut' ? 'cut' : 'connected') : 'unknown';
 }
+
+const membersIn = report =>
+  Object.keys(report?.gauges ?? {})
+    .filter(name => name.startsWith('member.voter/'))
+    .map(name => name.split('/')[1]);
 
 /** Only a host names its cluster, and it names 0 while it waits for one. */
 const clusterOf = report => (report?.cluster === '0' ? undefined : report?.cluster);

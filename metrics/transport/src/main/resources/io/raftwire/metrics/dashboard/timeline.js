@@ -157,7 +157,7 @@ function reported({cluster, nameOf, isHost, isNode}) {
     });
 }
 
-function changes({meters, nameOf, isHost, local}) {
+function changes({meters, nameOf, isHost, cluster, local = cluster.local}) {
   // At its start, a member learns of the members up to itself, from its log or from a snapshot.
   const isFirst = time =>
     meters.changes.some(

@@ -7,7 +7,7 @@
 
 import {CONDITIONS, kindOf} from './conditions.js';
 import {capitalize, plural} from './format.js';
-import {DROPPED, HARMFUL, SENT} from './names.js';
+import {DROPPED, HARMFUL} from './names.js';
 
 /** The kinds of problem with their tones, the worst first. */
 const TONES = {
@@ -100,7 +100,8 @@ class Diagnosis {
     const isAlone = isWaiting && !voters.length && !this.#cluster.snapshots().length;
     if (['STOPPING', 'STOPPED'].includes(condition) && !this.#cluster.isFaulty(this.#own.id)) {
       // It no longer sees the others.
-      this.#add('change', this.#describe(this.#own.id));
+      const removed = `${this.#subject([this.#own.id])} was removed`;
+      this.#add('change', this.#cluster.isOutsider() ? removed : this.#describe(this.#own.id));
     } else if (this.#own.cluster === '0' || isAlone) {
       this.#add('unfounded', this.#withoutCluster());
     } else if (this.#cluster.isIsolated()) {
@@ -211,11 +212,12 @@ class Diagnosis {
   #checkAbsent() {
     const cluster = this.#cluster;
     const awaited = this.#ids.filter(id => cluster.absence(id) === 'connecting');
+    const isReady = [undefined, 'READY'].includes(cluster.condition(this.#own.id));
     const are = awaited.length === 1 ? 'is' : 'are';
     if (this.#stopped.length) {
       this.#add('away', `${this.#haveStopped()}; ${this.summary()}`);
-    } else if (awaited.length && awaited.length === this.#ids.length - 1) {
-      this.#add('away', this.#connects(this.#own.id, awaited));
+    } else if (awaited.length && !isReady) {
+      this.#add('change', this.#connects(this.#own.id, awaited));
     } else if (awaited.length) {
       const isNew = awaited.every(id => cluster.role(id) === 'learner');
       this.#add(
@@ -442,7 +444,7 @@ class Diagnosis {
     const isKnown = id => cluster.report(id) && (!isRaft || cluster.condition(id) !== undefined);
     // A registry may also have the meters of a member of another cluster.
     const locals = all
-      .groups([SENT], ['local'])
+      .groups(['raftwire.peer.active'], ['local'])
       .map(({local}) => local)
       .filter(id => id && id !== '0');
     const unknown = [...new Set([...this.#ids, ...locals])].filter(id => !isKnown(id));

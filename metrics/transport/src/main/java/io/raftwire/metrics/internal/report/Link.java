@@ -41,6 +41,8 @@ public final class Link {
   private static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   // More than the framing and the keepalives of an idle link between two checks.
   static final long MIN_LOAD_BYTES = 4096;
+  // After a pause of a process, its peers send it a single burst.
+  private static final int SATURATED_CHECKS = 3;
   // Long enough for a dashboard to get a later report of each member.
   private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(3);
   // Per probe, so that the delay of a longer route is not taken for a queue for ever.
@@ -78,7 +80,7 @@ public final class Link {
   private @Nullable Duration roundTrip;
   private long minRoundTripNanos = Long.MAX_VALUE / 2;
   private boolean delaysProbes;
-  private boolean loaded;
+  private int congestedChecks;
   private @Nullable Phase phase;
   private long phaseEnd;
   private @Nullable Long firstStreamAt;
@@ -172,17 +174,15 @@ public final class Link {
   }
 
   // Until then, delays and drops are those of the messages that have waited for the streams.
-  private boolean isSettled() {
+  synchronized boolean isSettled() {
     return dialledStreams > 0 && phase() == null;
   }
 
-  synchronized boolean wasConnected() {
-    return firstStreamAt != null;
-  }
-
-  /** Notes that the application has {@code added} or {@code removed} the peer. */
-  public void membershipChanged(String name) {
-    events.accept(new TimelineEvent(TimelineEvent.Kind.MEMBERSHIP, name, peer, 0));
+  /** See {@link PeerRecorder#removed}. A member that replays its log removes peers again. */
+  public synchronized void removed() {
+    if (firstStreamAt != null) {
+      events.accept(new TimelineEvent(TimelineEvent.Kind.MEMBERSHIP, "removed", peer, 0));
+    }
   }
 
   /** See {@link PeerRecorder#lane}. */
@@ -202,7 +202,7 @@ public final class Link {
   private void waited(long nanos) {
     if (nanos >= MAX_DELAY_NANOS) {
       synchronized (this) {
-        longWaitAt = isSettled() ? Long.valueOf(nanoTime.getAsLong()) : null;
+        longWaitAt = nanoTime.getAsLong();
       }
     }
   }
@@ -229,22 +229,25 @@ public final class Link {
 
   /** Emits an event if an outage has begun or ended since the last call, or if it is saturated. */
   void check() {
-    checkStalls();
+    // Reads the lanes without this lock, which a lane may need while it holds its own.
+    lanes.values().forEach(watched -> checkStall(watched, watched.lane.messages() > 0));
     traffic(Direction.RECEIVE).checkUnfinished();
     long queued = lanes.values().stream().mapToLong(watched -> watched.lane.bytes()).sum();
     boolean partition = isPartitioned();
     boolean sendsSnapshot = traffic(Direction.SEND).hasSnapshot();
     synchronized (this) {
       boolean up = dialledStreams > 0 && !partition;
-      if (wasConnected()) {
+      if (firstStreamAt != null) {
         announce(up ? null : phase() == Phase.STOPPED ? "stopped" : "cut");
       } else if (sendsSnapshot) {
         enter(Phase.JOINING, GRACE_NANOS);
       }
       // The heartbeats of an idle link also wait, during a pause of either process.
-      loaded = queued + sent - checkedSent >= MIN_LOAD_BYTES;
+      boolean loaded = queued + sent - checkedSent >= MIN_LOAD_BYTES;
       checkedSent = sent;
-      if (up && isSaturated()) {
+      boolean delayed = delaysProbes || isWithin(longWaitAt, RECENT_NANOS);
+      congestedChecks = up && loaded && delayed && isSettled() ? congestedChecks + 1 : 0;
+      if (congestedChecks > 0) {
         events.accept(new TimelineEvent(TimelineEvent.Kind.SATURATION, "saturated", peer, 0));
       }
     }
@@ -258,17 +261,11 @@ public final class Link {
     }
   }
 
-  // Reads the lanes without this lock, which a lane may need while it holds its own.
-  private void checkStalls() {
-    lanes.values().forEach(watched -> checkStall(watched, watched.lane.messages() > 0));
-  }
-
   Stream<Map<String, Object>> snapshots() {
     return Stream.of(Direction.values()).flatMap(way -> traffic(way).snapshot(peer, way.label()));
   }
 
   Map<String, Object> describe() {
-    checkStalls();
     Map<String, Object> json = figures();
     traffic.forEach((direction, one) -> one.describe(direction.label() + ".", json));
     json.put("thin", traffic(Direction.RECEIVE).isThin());
@@ -311,11 +308,7 @@ public final class Link {
       // Bytes alone may be a proxy's refusals, and an open stream alone may lead nowhere.
       return acceptedStreams > 0 && isWithin(contactAt, CONTACT_LIFETIME_NANOS) ? "one-way" : "cut";
     }
-    return isSaturated() ? "saturated" : "connected";
-  }
-
-  private boolean isSaturated() {
-    return loaded && (delaysProbes || isWithin(longWaitAt, RECENT_NANOS));
+    return congestedChecks >= SATURATED_CHECKS ? "saturated" : "connected";
   }
 
   private boolean isWithin(@Nullable Long time, long nanos) {

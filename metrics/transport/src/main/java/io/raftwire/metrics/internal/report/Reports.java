@@ -172,9 +172,9 @@ public final class Reports {
   /** Adds a peer, and checks its link for events once a second until the result is disposed. */
   public Disposable add(MemberId local, Link link, Supplier<PeerUrls> urls, Mono<String> report) {
     Peer peer = new Peer(local, link, urls, report);
-    // At its start, a member adds all its peers before it connects to one.
-    if (peersOf(local).stream().anyMatch(other -> other.link.wasConnected())) {
-      link.membershipChanged("added");
+    // At its start, a member adds peers that are not new.
+    if (peersOf(local).stream().anyMatch(other -> other.link.isSettled())) {
+      record(local, new TimelineEvent(TimelineEvent.Kind.MEMBERSHIP, "added", link.peer, 0));
     }
     peers.add(peer);
     return Disposables.composite(

@@ -4,6 +4,7 @@ package io.raftwire.metrics.internal.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.DropReason;
 import io.raftwire.LinkFailure.Reason;
 import io.raftwire.MessageClass;
 import io.raftwire.PeerChannel;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LinkTest {
@@ -28,7 +30,7 @@ class LinkTest {
     assertThat(stateAfter(0)).isEqualTo("cut");
     link.streamOpened(Direction.SEND);
     assertThat(stateAfter(0)).isEqualTo("one-way");
-    assertThat(stateAfter(11_000)).isEqualTo("cut");
+    assertThat(stateAfter(11)).isEqualTo("cut");
   }
 
   @Test
@@ -42,7 +44,7 @@ class LinkTest {
 
   @Test
   void aLaneThatDoesNotMoveIsSaturated() {
-    link.streamOpened(Direction.RECEIVE);
+    connect();
     link.lane(
         PeerChannel.MSGAPP,
         new PeerRecorder.Lane() {
@@ -53,29 +55,106 @@ class LinkTest {
 
           @Override
           public long bytes() {
-            return 1;
+            return 10_000;
           }
         });
-    assertThat(stateAfter(0)).isEqualTo("connected");
+    assertThat(stateAfter(1)).isEqualTo("connected");
     link.queued(PeerChannel.MSGAPP, 1000);
-    assertThat(stateAfter(1000)).isEqualTo("connected");
-    assertThat(stateAfter(1000)).isEqualTo("saturated");
-    assertThat(stateAfter(60_000)).isEqualTo("saturated");
+    assertThat(stateAfter(1)).isEqualTo("connected");
+    assertThat(stateAfter(3)).isEqualTo("saturated");
+    assertThat(stateAfter(60)).isEqualTo("saturated");
     link.queued(PeerChannel.MESSAGE, 1000);
-    assertThat(stateAfter(4000)).as("while heartbeats leave another lane").isEqualTo("saturated");
-    link.queued(PeerChannel.MSGAPP, 1000);
-    assertThat(stateAfter(4000)).isEqualTo("connected");
+    assertThat(stateAfter(4)).as("while heartbeats leave another lane").isEqualTo("saturated");
+    for (int second = 0; second < 3; second++) {
+      link.queued(PeerChannel.MSGAPP, 1000);
+      stateAfter(1);
+    }
+    assertThat(stateAfter(0)).isEqualTo("connected");
   }
 
   @Test
   void aLongerRouteIsNotSaturatedForEver() {
-    link.streamOpened(Direction.RECEIVE);
+    connect();
     link.probed(Duration.ofMillis(1));
     for (int probe = 0; probe < 100; probe++) {
-      link.transferred(PeerChannel.MESSAGE, Direction.SEND, 1000);
+      link.transferred(PeerChannel.MESSAGE, Direction.SEND, 10_000);
       link.probed(Duration.ofMillis(150));
-      assertThat(stateAfter(4000)).isEqualTo(probe < 49 ? "saturated" : "connected");
+      assertThat(stateAfter(1)).isEqualTo(probe >= 2 && probe < 49 ? "saturated" : "connected");
     }
+  }
+
+  @Test
+  void theBurstAfterAPauseSaturatesNothing() {
+    connect();
+    link.queued(PeerChannel.MESSAGE, Duration.ofSeconds(4).toNanos());
+    link.transferred(PeerChannel.MESSAGE, Direction.SEND, 40_000);
+    for (int second = 0; second < 6; second++) {
+      assertThat(stateAfter(1)).isEqualTo("connected");
+    }
+  }
+
+  @Test
+  void whatHasWaitedForTheStreamsIsNeitherLoadNorLoss() {
+    link.dropped(DropReason.UNREACHABLE, 5);
+    Stream.of(Direction.values()).forEach(link::streamOpened);
+    link.queued(PeerChannel.MESSAGE, Duration.ofSeconds(4).toNanos());
+    for (int second = 0; second < 6; second++) {
+      link.transferred(PeerChannel.MSGAPP, Direction.SEND, 40_000);
+      assertThat(stateAfter(1)).isEqualTo("connected");
+    }
+    link.dropped(DropReason.UNREACHABLE, 2);
+
+    assertThat(events).isEmpty();
+    assertThat(link.describe()).containsEntry("dropped", 2L);
+  }
+
+  @Test
+  void aLinkIsThinWhileItsMessagesNeedSeconds() {
+    connect();
+    LinkTraffic received = link.traffic(Direction.RECEIVE);
+    for (int second = 0; second < 20; second++) {
+      link.transferred(PeerChannel.MSGAPP, Direction.RECEIVE, 100_000);
+      // With TLS, small messages are mostly framing.
+      received.messages(MessageClass.APPEND, second < 10 ? 0 : 12_000);
+      stateAfter(1);
+      assertThat(link.describe()).containsEntry("thin", second >= 1 && second < 13);
+    }
+  }
+
+  @Test
+  void aNewPeerHasAGracePeriodThatItsFirstSnapshotExtends() {
+    assertThat(phaseAfter(29)).isEqualTo("CONNECTING");
+    assertThat(phaseAfter(1)).isEqualTo("null");
+
+    link.traffic(Direction.SEND).snapshotStarted(500);
+    assertThat(phaseAfter(100)).isEqualTo("JOINING");
+    link.snapshotEnded(Direction.SEND, 500, false);
+    assertThat(phaseAfter(29)).isEqualTo("JOINING");
+    assertThat(phaseAfter(1)).isEqualTo("null");
+    assertThat(stateAfter(0)).as("the state that older pages read").isEqualTo("cut");
+  }
+
+  @Test
+  void anOrderlyStopIsNoCutUnlessThePeerStaysAway() {
+    connect();
+    disconnect(Reason.CLOSED_BY_PEER);
+    assertThat(phaseAfter(29)).isEqualTo("STOPPED");
+    connect();
+    disconnect(Reason.CLOSED_BY_PEER);
+    assertThat(phaseAfter(30)).isEqualTo("null");
+
+    assertThat(events)
+        .map(TimelineEvent::name)
+        .containsExactly("stopped", "restarted", "stopped", "cut");
+  }
+
+  @Test
+  void aCrashHasNoGracePeriodEvenRightAfterAStart() {
+    Stream.of(Direction.values()).forEach(link::streamOpened);
+    disconnect(Reason.BROKEN);
+
+    assertThat(phaseAfter(1)).isEqualTo("null");
+    assertThat(events).map(TimelineEvent::name).containsExactly("cut");
   }
 
   @Test
@@ -129,7 +208,7 @@ class LinkTest {
 
   @Test
   void aDelayIsAnEventOnlyUnderLoad() {
-    link.streamOpened(Direction.RECEIVE);
+    connect();
     link.queued(PeerChannel.MESSAGE, Duration.ofSeconds(2).toNanos());
     link.transferred(PeerChannel.MESSAGE, Direction.SEND, 400);
     link.check();
@@ -145,8 +224,28 @@ class LinkTest {
     return Map.of("peer", "2", "direction", "send", "progress", progress, "size", size);
   }
 
-  private Object stateAfter(long millis) {
-    nanos += millis * 1_000_000;
+  private void connect() {
+    Stream.of(Direction.values()).forEach(link::streamOpened);
+    assertThat(phaseAfter(2)).isEqualTo("CONNECTING");
+    assertThat(phaseAfter(1)).isEqualTo("null");
+  }
+
+  // The writer of a stream cannot tell a crash from an orderly stop.
+  private void disconnect(Reason reason) {
+    link.streamClosed(Direction.RECEIVE, reason);
+    link.streamClosed(Direction.SEND, Reason.CLOSED_BY_PEER);
+  }
+
+  private String phaseAfter(int seconds) {
+    stateAfter(seconds);
+    return String.valueOf(link.describe().get("phase"));
+  }
+
+  private Object stateAfter(int seconds) {
+    for (int second = 0; second < seconds; second++) {
+      nanos += 1_000_000_000;
+      link.check();
+    }
     return link.describe().get("state");
   }
 }
