@@ -7,7 +7,15 @@ import {memberRows} from '../../main/resources/io/raftwire/metrics/dashboard/clu
 import {Cluster} from '../../main/resources/io/raftwire/metrics/dashboard/cluster.js';
 import cases from './cluster-states.json' with {type: 'json'};
 
-for (const {name, reports, members = {}, links = {}, roles = {}, lags = {}, removed = {}} of cases) {
+for (const {
+  name,
+  reports,
+  members = {},
+  links = {},
+  roles = {},
+  lags = {},
+  removed = {},
+} of cases) {
   test(name, () => {
     const cluster = new Cluster();
     cluster.update(

@@ -34,7 +34,7 @@ export class Fixture {
     for (const id of this.ids) {
       const links = this.#others(id).map(peer => [
         peer,
-        {state: 'connected', sent: 0, received: 0},
+        {state: 'connected', sent: 0, received: 0, since: 0},
       ]);
       const report = {id, gauges: {}, links: Object.fromEntries(links), events: [], snapshots: []};
       this.reports[id] = report;
@@ -99,6 +99,65 @@ export class Fixture {
     this.#others(id).forEach(peer => this.setLink(peer, id, 'cut'));
   }
 
+  /** Ends a member in order. Returns its last report. */
+  stop(id) {
+    const report = this.reports[id];
+    delete this.reports[id];
+    for (const other of Object.values(this.reports)) {
+      Object.assign(other.links[id], {state: 'cut', phase: 'STOPPED'});
+      this.event(other.id, 'stopped', id);
+    }
+    return report;
+  }
+
+  /** Starts a member's new process, which has no streams yet. */
+  start(report) {
+    const links = this.#others(report.id).map(peer => [peer, {state: 'cut', phase: 'CONNECTING'}]);
+    this.reports[report.id] = {...report, events: [], links: Object.fromEntries(links)};
+    this.follow(report.id, null);
+  }
+
+  /** Opens the streams between a member and all others that run. */
+  connect(id) {
+    for (const other of Object.values(this.reports).filter(other => other.id !== String(id))) {
+      for (const [from, to] of [
+        [id, other.id],
+        [other.id, id],
+      ]) {
+        const {since, phase} = this.reports[from].links[to];
+        if (since !== undefined)
+          this.event(from, phase === 'STOPPED' ? 'restarted' : 'restored', to);
+        this.reports[from].links[to] = {state: 'connected', since: since ?? this.time};
+      }
+    }
+  }
+
+  /** Adds a learner that has not started. */
+  add(id) {
+    this.ids.push(String(id));
+    for (const report of Object.values(this.reports)) {
+      report.links[id] = {state: 'cut', phase: 'CONNECTING'};
+      if (!report.lags) report.gauges[`member.voter/${id}`] = 0;
+      this.event(report.id, 'added', id);
+    }
+  }
+
+  /** Lets the grace period of each link end. */
+  expire() {
+    for (const {id, links} of Object.values(this.reports)) {
+      for (const [peer, link] of Object.entries(links)) {
+        if (link.phase === 'STOPPED') this.event(id, 'cut', peer);
+        delete link.phase;
+      }
+    }
+  }
+
+  /** Forgets what the page has seen. */
+  reload() {
+    this.cluster = new Cluster();
+    this.run(1);
+  }
+
   /** Adds to the counters of a member's link. */
   count(id, peer, amounts) {
     const link = this.reports[id].links[peer];
@@ -113,7 +172,10 @@ export class Fixture {
       step(second);
       const {time, local} = this;
       for (const report of Object.values(this.reports)) {
-        if (this.reports[local].links[report.id]?.state === 'cut') continue;
+        const link = this.reports[local].links[report.id];
+        // A member requests the reports of its peers. A joining one responds without streams.
+        if (report.id !== local && (!link || (link.state === 'cut' && link.phase !== 'JOINING')))
+          continue;
         const age = report.id === local ? 0 : 990;
         this.#arrived.set(report.id, {
           arrival: time - age,

@@ -20,6 +20,64 @@ test('a killed member is one event, and so is its return', () => {
   deepEqual(fixture.timeline(), ['Member 3 is reachable again', 'Member 3 became unreachable']);
 });
 
+/** Kills members together, and starts them again. */
+function crash(fixture, ...ids) {
+  const reports = ids.map(id => fixture.reports[id]);
+  ids.forEach(id => delete fixture.reports[id]);
+  ids.forEach(id => fixture.kill(id));
+  fixture.run(12);
+  reports.forEach(report => fixture.start(report));
+  ids.forEach(id => fixture.connect(id));
+  fixture.run(12);
+}
+
+for (const size of [3, 4, 5]) {
+  const both = [2, 3].flatMap(id => [
+    `Member ${id} became unreachable`,
+    `Member ${id} is reachable again`,
+  ]);
+  for (const [title, turns] of [
+    ['in turn', [[2], [3]]],
+    ['together', [[2, 3]]],
+  ]) {
+    test(`two of ${size} members that are killed ${title} are no cut links, also after a reload`, () => {
+      const fixture = new Fixture({size});
+      fixture.run(1);
+      turns.forEach(ids => crash(fixture, ...ids));
+      deepEqual(fixture.timeline().sort(), both);
+      fixture.reload();
+      deepEqual(fixture.timeline().sort(), both);
+    });
+  }
+}
+
+test('a member that the others lose one after another is never a cut link', () => {
+  const fixture = new Fixture();
+  fixture.run(1);
+  delete fixture.reports[3];
+  fixture.setLink(1, 3, 'cut');
+  fixture.run(3);
+  deepEqual(fixture.timeline(), []);
+  fixture.setLink(2, 3, 'cut');
+  fixture.run(1);
+  deepEqual(fixture.timeline(), ['Member 3 became unreachable']);
+});
+
+test('a member that another one still reaches has a cut link', () => {
+  const fixture = new Fixture();
+  fixture.cut(1, 3);
+  fixture.run(7);
+  deepEqual(fixture.timeline(), ['The link between 1 and 3 was cut']);
+});
+
+test('only a lasting saturation is an event', () => {
+  const fixture = new Fixture();
+  fixture.event(1, 'saturated', 2, {count: 3, until: fixture.time + 2000});
+  fixture.event(1, 'saturated', 3, {count: 8, until: fixture.time + 7000});
+  fixture.run(8);
+  deepEqual(fixture.timeline(), ['Member 1: the link to 3 was saturated for 8 s']);
+});
+
 test('each cut between two live members is one event', () => {
   const fixture = new Fixture({size: 5});
   fixture.cut(2, 3);
@@ -56,7 +114,7 @@ test('the events of a peer are untrusted', () => {
   [...malformed, {}].forEach(more => fixture.event(2, 'cut', 4, more));
   fixture.run(1);
   deepEqual(fixture.timeline(), [
-    'The link between 2 and 4 was cut',
+    'Member 4 became unreachable',
     'The link between 1 and 2 was cut',
   ]);
 

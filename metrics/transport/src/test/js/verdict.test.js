@@ -372,6 +372,33 @@ test("a peer's report can neither flood the line nor break it", () => {
   }
 });
 
+test('the name of a condition decides, and not its phrase', () => {
+  const line = report => {
+    const fixture = new Fixture({kind: 'host'});
+    Object.assign(fixture.reports[2], report);
+    return fixture.settled();
+  };
+  equal(
+    line({condition: 'ready', conditionName: 'LOG_HANGS'}),
+    'bad: Host 2 is not ready: its write-ahead log hangs',
+  );
+  equal(line({condition: 'reworded', conditionName: 'STARTING'}), 'warn: Host 2 is starting');
+  equal(
+    line({condition: 'on fire', conditionName: 'OF_A_LATER_RELEASE'}),
+    'bad: Host 2 is not ready: on fire',
+  );
+  // Older members report no name.
+  equal(line({condition: 'catalog: catching up'}), 'warn: Host 2 is catching up');
+  match(line({condition: 'the replica of group 12 is missing or not ready'}), /^warn/);
+  match(line({condition: 'the write-ahead log hangs'}), /^bad.*log hangs$/);
+});
+
+test('a thin link is a problem at once', () => {
+  const fixture = new Fixture();
+  fixture.reports[3].links[1].thin = true;
+  deepEqual(fixture.run(1), ['warn: The link from 1 to 3 is saturated']);
+});
+
 test("a peer's malformed event is ignored", () => {
   const fixture = new Fixture();
   fixture.event(2, 'cut', 3, {time: {valueOf: 1, toString: 1}});

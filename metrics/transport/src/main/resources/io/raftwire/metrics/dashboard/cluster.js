@@ -128,7 +128,7 @@ export class Cluster {
     const report = this.report(id);
     const link = report?.links[peer];
     if (!link) return undefined;
-    const since = link.since ?? (link.thin === undefined ? -Infinity : Infinity);
+    const since = link.since ?? (FLOWING.includes(link.state) ? -Infinity : Infinity);
     const offset = this.#offsets.get(id);
     return {from: since + offset, until: report.time + offset};
   }
@@ -165,9 +165,7 @@ export class Cluster {
     if (reported !== 'READY') return reported;
     const leaders = this.report(id).lags ? this.reports : [this.#leader()].filter(Boolean);
     const trend = leaders.map(leader => lagTrend(this.#recent.get(leader.id), id)).find(Boolean);
-    return (
-      trend ?? (appliesLate(this.#recent.get(id)) ? 'LAGGING' : reported)
-    );
+    return trend ?? (appliesLate(this.#recent.get(id)) ? 'LAGGING' : reported);
   }
 
   /** Returns whether a member's condition is more than a lag or a step of an ordinary change. */
@@ -186,11 +184,13 @@ export class Cluster {
 
   /** Returns the members to or from which a member's link is still being set up. */
   connectingPeers(id) {
-    return this.ids.filter(
-      peer =>
-        peer !== id &&
-        [this.link(id, peer), this.link(peer, id)].some(({state}) => state === 'connecting'),
-    ).sort(compareIds);
+    return this.ids
+      .filter(
+        peer =>
+          peer !== id &&
+          [this.link(id, peer), this.link(peer, id)].some(({state}) => state === 'connecting'),
+      )
+      .sort(compareIds);
   }
 
   /** Returns a member's condition in its own words, which may have details. */
@@ -407,7 +407,9 @@ export class Cluster {
     const rate = name => rateOf(reports, id, name, SILENT_MILLIS);
     return (
       !reports.at(-1)?.links[id]?.phase &&
-      rate('send.heartbeat') > 0 && rate('receive.heartbeat') === 0 && rate('receive.append') === 0
+      rate('send.heartbeat') > 0 &&
+      rate('receive.heartbeat') === 0 &&
+      rate('receive.append') === 0
     );
   }
 
