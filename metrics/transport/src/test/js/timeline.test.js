@@ -21,14 +21,14 @@ test('a killed member is one event, and so is its return', () => {
 });
 
 /** Kills members together, and starts them again. */
-function crash(fixture, ...ids) {
+function crash(fixture, seconds, ids) {
   const reports = ids.map(id => fixture.reports[id]);
   ids.forEach(id => delete fixture.reports[id]);
   ids.forEach(id => fixture.kill(id));
-  fixture.run(12);
+  fixture.run(seconds);
   reports.forEach(report => fixture.start(report));
   ids.forEach(id => fixture.connect(id));
-  fixture.run(12);
+  fixture.run(seconds);
 }
 
 for (const size of [3, 4, 5]) {
@@ -36,14 +36,15 @@ for (const size of [3, 4, 5]) {
     `Member ${id} became unreachable`,
     `Member ${id} is reachable again`,
   ]);
-  for (const [title, turns] of [
-    ['in turn', [[2], [3]]],
-    ['together', [[2, 3]]],
+  for (const [title, seconds, turns] of [
+    ['in turn', 12, [[2], [3]]],
+    ['in quick succession', 2, [[2], [3]]],
+    ['together', 12, [[2, 3]]],
   ]) {
     test(`two of ${size} members that are killed ${title} are no cut links, also after a reload`, () => {
       const fixture = new Fixture({size});
       fixture.run(1);
-      turns.forEach(ids => crash(fixture, ...ids));
+      turns.forEach(ids => crash(fixture, seconds, ids));
       deepEqual(fixture.timeline().sort(), both);
       fixture.reload();
       deepEqual(fixture.timeline().sort(), both);
@@ -68,6 +69,18 @@ test('a member that another one still reaches has a cut link', () => {
   fixture.cut(1, 3);
   fixture.run(7);
   deepEqual(fixture.timeline(), ['The link between 1 and 3 was cut']);
+});
+
+test('a frozen member that loses the others when it continues is one event', () => {
+  const fixture = new Fixture();
+  const frozen = fixture.reports[3];
+  fixture.kill(3);
+  fixture.run(20);
+  fixture.reports[3] = frozen;
+  [1, 2].forEach(id => fixture.setLink(3, id, 'cut'));
+  fixture.connect(3);
+  fixture.run(7);
+  deepEqual(fixture.timeline(), ['Member 3 is reachable again', 'Member 3 became unreachable']);
 });
 
 test('only a lasting saturation is an event', () => {
@@ -98,7 +111,7 @@ test('each cut between two live members is one event', () => {
 
 test('the events of a peer are untrusted', () => {
   const fixture = new Fixture();
-  fixture.event(1, 'cut', 2, {time: 1});
+  fixture.event(1, 'cut', 2, {time: 5000});
   fixture.reports[2].events = [null, 7, []];
   fixture.reports[3].events = 'text';
   const malformed = [

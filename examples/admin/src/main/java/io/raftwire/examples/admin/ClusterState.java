@@ -54,14 +54,18 @@ record ClusterState(Map<String, JsonNode> reports) {
   }
 
   private String absence(String id) {
+    if (reports.containsKey(id)) {
+      return "none";
+    }
     List<JsonNode> ends =
         reports.keySet().stream().map(other -> end(other, id)).filter(JsonNode::isObject).toList();
     List<String> phases =
         ends.stream().filter(ClusterState::isCut).map(end -> end.path("phase").asText()).toList();
-    if (!reports.containsKey(id) && phases.contains("STOPPED")) {
+    if (phases.contains("STOPPED")) {
       return "stopped";
-    } else if (reports.containsKey(id) || phases.size() < ends.size()) {
-      return "unknown";
+    } else if (phases.size() < ends.size()) {
+      boolean returns = ends.stream().anyMatch(end -> !isCut(end) && end.has("phase"));
+      return returns && !phases.isEmpty() ? "connecting" : "unknown";
     } else if (phases.contains("JOINING") || !(phases.isEmpty() || phases.contains(""))) {
       return "connecting";
     }

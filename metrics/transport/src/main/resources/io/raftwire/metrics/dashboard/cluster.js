@@ -96,6 +96,7 @@ export class Cluster {
       // The members' clocks may differ, so the age counts. The first result stays, or the row would
       // jitter.
       const key = `${name} ${peer} ${time}`;
+      const since = report.links[peer]?.since;
       known.set(key, {
         name,
         peer,
@@ -104,6 +105,7 @@ export class Cluster {
         reporter: report.id,
         duration: until - time,
         time: known.get(key)?.time ?? arrival - age,
+        since: Number.isFinite(since) ? since + arrival - report.time : -Infinity,
       });
     }
     this.#events.set(
@@ -113,7 +115,7 @@ export class Cluster {
   }
 
   /**
-   * Returns the {name, reporter, peer, time, duration, count, amount} events of all members, with
+   * Returns the {name, reporter, peer, time, duration, count, amount, since} events of all members, with
    * this member's wall time.
    */
   events() {
@@ -309,7 +311,10 @@ export class Cluster {
     const isCut = ({state}) => state === 'cut';
     const says = phase => links.some(link => isCut(link) && link.phase === phase);
     if (says('STOPPED')) return 'stopped';
-    if (!links.every(isCut)) return undefined;
+    if (!links.every(isCut)) {
+      const returns = links.some(link => !isCut(link) && link.phase);
+      return returns && links.some(isCut) ? 'connecting' : undefined;
+    }
     // To a member that has just started, a peer that is long dead is new too.
     if (says('JOINING') || (links.length && links.every(({phase}) => phase))) return 'connecting';
     // A single report cannot show whether a peer is down or this member is cut off.
@@ -396,9 +401,11 @@ export class Cluster {
     );
   }
 
-  /** Returns whether a member has recently dropped messages on a link, for a harmful reason. */
+  /** Returns whether a member has recently dropped messages on a link that had no outage. */
   drops(id, peer) {
-    return Boolean(this.report(id)) && rateOf(this.#recent.get(id), peer, 'dropped') > 0;
+    const reports = this.report(id) ? this.#recent.get(id) : [];
+    const isUp = ({links}) => FLOWING.includes(links[peer]?.state);
+    return rateOf(reports.slice(reports.findLastIndex(one => !isUp(one)) + 1), peer, 'dropped') > 0;
   }
 
   /** Returns whether the leader's heartbeats to a member get no response. */

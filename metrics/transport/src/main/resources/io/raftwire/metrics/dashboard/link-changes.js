@@ -12,166 +12,143 @@ export const SIMULTANEOUS_MILLIS = 5000;
 // The members notice a lost connection after their own timeouts, and dial again after a backoff.
 export const LINK_CHANGE_MILLIS = 10_000;
 
-// The names that one change can have. The first wins, since one member may know more than another.
-const LOSS = ['stopped', 'cut'];
-const RETURN = ['restarted', 'restored'];
-const FAMILIES = [LOSS, RETURN, ['added'], ['removed']];
+// A member checks its links once a second, so its events are up to that much late.
+const CHECK_MILLIS = 1000;
+
+const LOSSES = ['cut', 'stopped'];
+const RETURNS = ['restored', 'restarted'];
 
 /**
- * @typedef {{name: string, reporter: string, peer: string, time: number}} Event
+ * @typedef {object} Event
+ * @property {string} name
+ * @property {string} reporter
+ * @property {string} peer
+ * @property {number} time
+ * @property {number} since when the reporter's process first connected to the peer
+ *
+ * @typedef {Event & {until: number, end?: Event}} Outage a loss of a peer, with the return if any
  * @typedef {{name: string, time: number, member?: string, ends?: string[]}} Change
  * @typedef {{from: number, until: number}} Period
  * @typedef {{ids: string[], acquaintance(id: string, peer: string): Period | undefined}} Cluster
  */
 
 /**
- * Maps the first event of each change to that change, which has the `member` that it concerns, or
- * the `ends` of a single link.
- * @param {Event[]} all the oldest first
+ * Returns the outages and their ends. Each has the `member` that it concerns, or the `ends` of a
+ * single link.
+ * @param {Event[]} events the oldest first
  * @param {Cluster} cluster
- * @returns {Map<Event, Change>}
+ * @returns {Change[]}
  */
-export function linkChanges(all, cluster) {
+export function linkChanges(events, cluster) {
+  const all = outagesIn(events);
   const open = new Set(all);
-  /** @type {Map<Event, Change>} */
-  const found = new Map();
-  for (const event of open) {
-    const family = FAMILIES.find(names => names.includes(event.name));
-    if (!family) continue;
-    const alike = firstOfEachLink([...open], event, family);
-    const {change, joined} = explain(event, alike, new Witnesses(all, cluster, event, family));
+  /** @type {Change[]} */
+  const changes = [];
+  for (const first of open) {
+    const {subject, joined} = explain(first, [...open], all, cluster);
     joined.forEach(one => open.delete(one));
-    const name = family.find(one => joined.some(other => other.name === one)) ?? event.name;
-    // Between two running members, only a fault and its end are news.
-    if (change?.member || (change && ['cut', 'restored'].includes(name))) {
-      found.set(event, {name, time: event.time, ...change});
+    // An older member takes an orderly stop for a cut.
+    const stopped = joined.some(({name, peer}) => name === 'stopped' && peer === subject?.member);
+    // A peer that runs on also ends its streams in order, if it removes this member.
+    if (!subject || (!stopped && joined.every(({name}) => name === 'stopped'))) continue;
+    changes.push({name: stopped ? 'stopped' : 'cut', time: first.time, ...subject});
+    const ends = joined.flatMap(({end}) => end ?? []);
+    if (ends.length) {
+      const time = Math.min(...ends.map(end => end.time));
+      const restarted = stopped && ends.some(({name}) => name === 'restarted');
+      changes.push({name: restarted ? 'restarted' : 'restored', time, ...subject});
     }
   }
-  return found;
+  return changes;
 }
 
 /**
- * Returns the events that may belong to the same change as the given one.
+ * Returns the additions and removals of peers, each once.
+ * @param {Event[]} events the oldest first
+ * @param {Cluster} cluster
+ * @returns {Change[]}
+ */
+export function peerChanges(events, cluster) {
+  /** @type {Map<string, string>} */
+  const last = new Map();
+  return events.flatMap(({name, peer, time}) => {
+    // To a member that joins, the old ones are new.
+    const isOld = name === 'added' && cluster.ids.some(id => knew(cluster, id, peer, time));
+    if (!['added', 'removed'].includes(name) || isOld || last.get(peer) === name) return [];
+    last.set(peer, name);
+    return {name, time, member: peer};
+  });
+}
+
+/**
  * @param {Event[]} events
- * @param {Event} event
- * @param {string[]} family
+ * @returns {Outage[]}
  */
-function firstOfEachLink(events, event, family) {
-  const alike = events.filter(
-    ({name, time}) =>
-      family.includes(name) && time >= event.time && time - event.time < LINK_CHANGE_MILLIS,
-  );
-  return alike.filter(
-    one => one === alike.find(other => other.reporter === one.reporter && other.peer === one.peer),
-  );
+function outagesIn(events) {
+  const changes = events.filter(({name}) => LOSSES.includes(name) || RETURNS.includes(name));
+  return changes.flatMap((loss, i) => {
+    if (!LOSSES.includes(loss.name)) return [];
+    const next = changes
+      .slice(i + 1)
+      .find(({reporter, peer}) => reporter === loss.reporter && peer === loss.peer);
+    const end = next && RETURNS.includes(next.name) ? next : undefined;
+    return {...loss, until: next?.time ?? Infinity, end};
+  });
 }
 
 /**
- * Returns what has changed, unless it is too early to say, and the events that tell of it.
- * @param {Event} event
- * @param {Event[]} alike
- * @param {Witnesses} witnesses
- * @returns {{change?: {member?: string, ends?: string[]}, joined: Event[]}}
+ * Returns what an outage is about, unless it is too early to say, and all reports of it.
+ * @param {Outage} first
+ * @param {Outage[]} open the outages that are not explained yet
+ * @param {Outage[]} all
+ * @param {Cluster} cluster
+ * @returns {{subject?: {member?: string, ends?: string[]}, joined: Outage[]}}
  */
-function explain(event, alike, witnesses) {
-  const {reporter, peer} = event;
+function explain(first, open, all, cluster) {
+  const {name, reporter, peer, time} = first;
+  /** @param {Outage} other */
+  const overlaps = other => other.time < first.until + CHECK_MILLIS && other.until > time;
+  const alike = open.filter(
+    other =>
+      other === first ||
+      (overlaps(other) &&
+        other.since < time &&
+        !(other.reporter === reporter && other.peer === peer)),
+  );
   const ends = [reporter, peer].sort(compareIds);
   const between = alike.filter(one => ends.includes(one.reporter) && ends.includes(one.peer));
   const isMutual = between.length > 1;
+  const wasRunning = isMutual || cluster.ids.some(id => knew(cluster, peer, id, time));
+
   for (const member of [peer, reporter]) {
-    const about = alike.filter(one => one.peer === member);
-    const isWhole =
-      about.length > 1 ||
-      (member === peer &&
-        (!['cut', 'restored'].includes(event.name) || !(isMutual || witnesses.sawRunning(peer))));
-    if (isWhole && !witnesses.dissent(member, about).length) {
+    const about = alike.filter(one => one.peer === member && one.time - time < LINK_CHANGE_MILLIS);
+    const isLikely = about.length > 1 || (member === peer && (name === 'stopped' || !wasRunning));
+    const stillReaches = cluster.ids.some(
+      id =>
+        knew(cluster, id, member, time) &&
+        !all.some(one => one.reporter === id && one.peer === member && overlaps(one)),
+    );
+    if (isLikely && !stillReaches) {
+      // A frozen member loses the others when it continues.
       const own = alike.filter(one => one.reporter === member);
-      return {change: {member}, joined: [...about, ...own]};
+      return {subject: {member}, joined: [...about, ...own]};
     }
   }
-  const isCertain = isMutual || witnesses.areLate(reporter, peer);
-  return {change: isCertain ? {ends} : undefined, joined: between};
+  const haveAllReported = cluster.ids.every(
+    id =>
+      id === reporter ||
+      (cluster.acquaintance(id, peer)?.until ?? Infinity) - time >= SIMULTANEOUS_MILLIS,
+  );
+  return {subject: isMutual || haveAllReported ? {ends} : undefined, joined: between};
 }
 
-/** What the members that report now knew at the time of an event. */
-class Witnesses {
-  #all;
-  #cluster;
-  #time;
-  #family;
-
-  /**
-   * @param {Event[]} all
-   * @param {Cluster} cluster
-   * @param {Event} event
-   * @param {string[]} family
-   */
-  constructor(all, cluster, {time}, family) {
-    this.#all = all;
-    this.#cluster = cluster;
-    this.#time = time;
-    this.#family = family;
-  }
-
-  /**
-   * Returns whether a member's present process had connections well before the event.
-   * @param {string} id
-   */
-  sawRunning(id) {
-    return this.#cluster.ids.some(peer => this.#knew(id, peer));
-  }
-
-  /**
-   * Returns the members that were connected to one, and have not seen the change.
-   * @param {string} member
-   * @param {Event[]} about
-   */
-  dissent(member, about) {
-    if (this.#family.includes('removed')) return [];
-    return this.#cluster.ids.filter(
-      id =>
-        this.#knew(id, member) &&
-        !about.some(({reporter}) => reporter === id) &&
-        !this.#hadLost(id, member),
-    );
-  }
-
-  /**
-   * Returns whether the others have had the time to report the same about a peer.
-   * @param {string} reporter
-   * @param {string} peer
-   */
-  areLate(reporter, peer) {
-    return this.#cluster.ids.every(
-      id =>
-        id === reporter ||
-        (this.#cluster.acquaintance(id, peer)?.until ?? Infinity) - this.#time >=
-          SIMULTANEOUS_MILLIS,
-    );
-  }
-
-  /**
-   * A process that has started just before its peers see it return is no witness of its outage.
-   * @param {string} id
-   * @param {string} peer
-   */
-  #knew(id, peer) {
-    const margin = this.#family === LOSS ? 0 : SIMULTANEOUS_MILLIS;
-    return (this.#cluster.acquaintance(id, peer)?.from ?? Infinity) < this.#time - margin;
-  }
-
-  /**
-   * @param {string} id
-   * @param {string} member
-   */
-  #hadLost(id, member) {
-    const last = this.#all.findLast(
-      ({name, reporter, peer, time}) =>
-        reporter === id &&
-        peer === member &&
-        time < this.#time &&
-        [...LOSS, ...RETURN].includes(name),
-    );
-    return LOSS.includes(last?.name ?? '');
-  }
+/**
+ * Returns whether a member's present process had connected to a peer before an event.
+ * @param {Cluster} cluster
+ * @param {string} id
+ * @param {string} peer
+ * @param {number} time
+ */
+function knew(cluster, id, peer, time) {
+  return (cluster.acquaintance(id, peer)?.from ?? Infinity) < time - CHECK_MILLIS;
 }

@@ -4,7 +4,7 @@
 
 import {SATURATED_CHECKS} from './cluster.js';
 import {bytes, capitalize, count, seconds} from './format.js';
-import {LINK_CHANGE_MILLIS, SIMULTANEOUS_MILLIS, linkChanges} from './link-changes.js';
+import {LINK_CHANGE_MILLIS, SIMULTANEOUS_MILLIS, linkChanges, peerChanges} from './link-changes.js';
 
 const MAX_ROWS = 300;
 
@@ -23,7 +23,7 @@ const NODE_EVENTS = {
   snapshot_failed: ['Snapshot failed', 'bad'],
   stalled: ['The disk, the state machine or the replication stalled', 'bad'],
   leadership_transfer: ['Leadership transfer started', 'plain'],
-  members_changed: ['Membership changed', 'plain'],
+  members_changed: ["A group's members changed", 'plain'],
 };
 
 const repeated = times => (times > 1 ? ` (${count(times)} times)` : '');
@@ -47,9 +47,10 @@ function reported({cluster, nameOf, isHost, isNode}) {
   const near = (name, {time}) =>
     all.filter(other => other.name === name && Math.abs(other.time - time) < SIMULTANEOUS_MILLIS);
 
-  const links = linkChanges(all.slice(-2 * MAX_ROWS), cluster);
+  const latest = all.slice(-2 * MAX_ROWS);
+  const [links, peers] = [linkChanges(latest, cluster), peerChanges(latest, cluster)];
   const accompanies = (names, id, {time}) =>
-    [...links.values()].some(
+    [...links, ...peers].some(
       change =>
         names.includes(change.name) &&
         change.member === id &&
@@ -83,15 +84,6 @@ function reported({cluster, nameOf, isHost, isNode}) {
             'plain',
           ];
     switch (name) {
-      case 'added':
-      case 'removed':
-        // The meters of a node or a driver also have the roles.
-        return !isNode && links.has(event) && describeLink(links.get(event));
-      case 'cut':
-      case 'restored':
-      case 'stopped':
-      case 'restarted':
-        return links.has(event) && describeLink(links.get(event));
       case 'saturated':
         return (
           event.count >= SATURATED_CHECKS && [
@@ -148,13 +140,14 @@ function reported({cluster, nameOf, isHost, isNode}) {
     }
   }
 
-  return all
-    .slice(-2 * MAX_ROWS)
+  // The meters of a node or a driver list its members with their roles.
+  const described = [
+    ...latest.map(event => [event, describe(event)]),
+    ...[...links, ...(isNode ? [] : peers)].map(change => [change, describeLink(change)]),
+  ];
+  return described
     .reverse()
-    .flatMap(event => {
-      const [text, tone] = describe(event) || [];
-      return text ? [{time: event.time, text, tone}] : [];
-    });
+    .flatMap(([{time}, row]) => (row ? {time, text: row[0], tone: row[1]} : []));
 }
 
 function changes({meters, nameOf, isHost, cluster, local = cluster.local}) {
@@ -163,6 +156,10 @@ function changes({meters, nameOf, isHost, cluster, local = cluster.local}) {
     meters.changes.some(
       other => other.time >= time && other.from === null && other.tags.peer === local,
     );
+  const connectedAt = Math.min(
+    ...cluster.ids.map(id => cluster.acquaintance(cluster.local, id)?.from ?? Infinity),
+  );
+  const isStart = time => meters.data.origin + time < connectedAt + SIMULTANEOUS_MILLIS;
   const groupsStopped = time =>
     meters.changes.some(
       other => other.time === time && other.name === 'raftwire.host.stopped.groups' && other.to > 0,
@@ -189,9 +186,9 @@ function changes({meters, nameOf, isHost, cluster, local = cluster.local}) {
               from > 0 &&
               !groupsStopped(time) && ['no running group is at risk', 'plain'];
       default: {
-        // A node's membership changes are listed by member.
-        const [text, tone] =
-          ((isHost || tags.event !== 'members_changed') && NODE_EVENTS[tags.event]) || [];
+        // A node lists these by member, and a host's replicas repeat them at their start.
+        if (tags.event === 'members_changed' && (!isHost || isStart(time))) return false;
+        const [text, tone] = NODE_EVENTS[tags.event] ?? [];
         return text && to > from && [text + repeated(to - from), tone];
       }
     }

@@ -146,7 +146,8 @@ class Diagnosis {
     const {id, gauges} = this.#own;
     const condition = this.#cluster.condition(id);
     const subject = this.#subject([id]);
-    if (!this.#view.isHost && kindOf(condition) === 'fault') return this.#describe(id);
+    if (!this.#view.isHost && ['fault', 'lag'].includes(kindOf(condition)))
+      return this.#describe(id);
     // After a restart, a member has a term before it has read the members from its log.
     const isStarting = condition === 'STARTING' || gauges['node.term'] > 0;
     return `${subject} ${isStarting ? 'is starting' : 'waits for a cluster to be founded, or to be added to one'}`;
@@ -364,7 +365,7 @@ class Diagnosis {
         `${between} is one-way: ${this.#names([from])} cannot reach ${this.#names([to])}`,
       );
     } else if (state === 'connecting') {
-      this.#add('change', this.#connects(from, [to]));
+      this.#add('change', `${this.#subject([one, other])} are connecting`);
     } else if (state) {
       this.#add(state === 'saturated' ? state : 'brokenLink', `${directed} is ${state}`);
     } else if ([one, other].includes(this.#leader) && cluster.isSilent(follower)) {

@@ -145,7 +145,7 @@ public final class Link {
       contactAt = null;
     }
     // The peer's latest report may still be from the outage.
-    if (dialledStreams > 0 && acceptedStreams > 0) {
+    if (phase() == null || (dialledStreams > 0 && acceptedStreams > 0)) {
       enter(Phase.CONNECTING, RECENT_NANOS);
     }
   }

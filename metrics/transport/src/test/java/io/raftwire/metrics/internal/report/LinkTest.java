@@ -95,14 +95,14 @@ class LinkTest {
 
   @Test
   void whatHasWaitedForTheStreamsIsNeitherLoadNorLoss() {
-    link.dropped(DropReason.UNREACHABLE, 5);
+    link.dropped(DropReason.FULL, 5);
     Stream.of(Direction.values()).forEach(link::streamOpened);
     link.queued(PeerChannel.MESSAGE, Duration.ofSeconds(4).toNanos());
     for (int second = 0; second < 6; second++) {
       link.transferred(PeerChannel.MSGAPP, Direction.SEND, 40_000);
       assertThat(stateAfter(1)).isEqualTo("connected");
     }
-    link.dropped(DropReason.UNREACHABLE, 2);
+    link.dropped(DropReason.FULL, 2);
 
     assertThat(events).isEmpty();
     assertThat(link.describe()).containsEntry("dropped", 2L);
