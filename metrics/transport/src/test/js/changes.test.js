@@ -113,12 +113,14 @@ for (const local of [1, 2, 4]) {
     const lines = fixture.run(40, second => {
       // The joiner's first report arrives late, and the sender counts what is in its buffers.
       if (local === 4 || second > 2) fixture.reports[4] = joiner;
+      fixture.count(1, 4, {sent: 1000});
       [sent, received].forEach(end => (end.progress += 1000));
       shown.push(fixture.cluster.snapshots()[0]?.progress ?? 0);
     });
 
     deepEqual(lines, ['warn: Member 4 is catching up: it receives a snapshot from 1']);
     equal(states(fixture).has('cut'), false);
+    if (local !== 4) equal(fixture.cluster.link('1', '4').rate, 1000);
     deepEqual(
       shown,
       shown.toSorted((a, b) => a - b),
@@ -144,6 +146,7 @@ test('a host is added and removed', () => {
   const fixture = started({kind: 'host'});
   fixture.add(4);
   fixture.run(20);
+  [1, 2].forEach(id => fixture.event(id, 'cut', 4));
   delete fixture.reports[1].links[4];
   fixture.event(1, 'removed', 4);
 

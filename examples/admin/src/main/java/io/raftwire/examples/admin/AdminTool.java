@@ -33,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -189,13 +188,18 @@ public final class AdminTool {
       result = Reports.hosts(status, refusing, hosts, zones, groups, moves);
       List<Long> omitted = admin.omittedGroups().blockOptional().orElseThrow();
       omitted.forEach(result.putArray("omitted")::add);
-      problems = new ArrayList<>(Verdict.ofHosts(status, refusing, hosts.keySet(), zones, placements, moves));
+      problems =
+          new ArrayList<>(
+              Verdict.ofHosts(status, refusing, hosts.keySet(), zones, placements, moves));
       problems.addAll(Verdict.ofOmitted(omitted));
     } else {
       GroupStatus status = to.select(admin).status().blockOptional().orElseThrow();
       result = Reports.status(status, admin.isHost(), true);
       problems =
-          Verdict.ofMembers(status, to.refusing(status), admin.isHost() ? "group " + status.group() : "the cluster");
+          Verdict.ofMembers(
+              status,
+              to.refusing(status),
+              admin.isHost() ? "group " + status.group() : "the cluster");
     }
     terminal.shortenTable(result, "moves");
     ArrayNode rows = result.putArray("problems");

@@ -135,7 +135,10 @@ record ClusterState(Map<String, JsonNode> reports) {
   private List<Integer> gauge(String name, String id) {
     String key = name + "/" + id;
     return (report(id).path("gauges").has(key) ? List.of(report(id)) : reports.values())
-        .stream().flatMap(report -> report.path("gauges").optional(key).stream()).map(JsonNode::asInt).toList();
+        .stream()
+            .flatMap(report -> report.path("gauges").optional(key).stream())
+            .map(JsonNode::asInt)
+            .toList();
   }
 
   // A deposed leader may not know of its successor yet.

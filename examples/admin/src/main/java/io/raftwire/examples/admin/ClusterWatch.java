@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.nio.BufferOverflowException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -64,7 +63,8 @@ final class ClusterWatch {
   private static final String NO_CLUSTER = "0";
 
   /** The result of a request. If it has failed, the report is missing. */
-  private record Response(String cluster, JsonNode report, long nanos, @Nullable String error, boolean refused) {
+  private record Response(
+      String cluster, JsonNode report, long nanos, @Nullable String error, boolean refused) {
 
     static Response failed(@Nullable String error) {
       return new Response(NO_CLUSTER, MissingNode.getInstance(), 0, error, false);
@@ -126,7 +126,9 @@ final class ClusterWatch {
 
   /** Returns whether a member is running, but refuses this tool's credential or has a wrong one. */
   Mono<Boolean> refuses(PeerUrls member) {
-    return Flux.fromIterable(member.urls()).flatMap(url -> request(url, TIMEOUT)).any(Response::refused);
+    return Flux.fromIterable(member.urls())
+        .flatMap(url -> request(url, TIMEOUT))
+        .any(Response::refused);
   }
 
   /** Does not wait for the responses, so that a member that hangs delays no other. */
@@ -302,7 +304,9 @@ final class ClusterWatch {
   private boolean isRefusing(String id) {
     return !reports.containsKey(id)
         && urls.containsKey(id)
-        && urls.get(id).urls().stream().map(responses::get).anyMatch(last -> last != null && last.refused());
+        && urls.get(id).urls().stream()
+            .map(responses::get)
+            .anyMatch(last -> last != null && last.refused());
   }
 
   private String silence(String id) {

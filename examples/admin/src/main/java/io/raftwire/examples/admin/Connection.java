@@ -4,23 +4,23 @@ package io.raftwire.examples.admin;
 
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
-import io.raftwire.raft.admin.GroupStatus;
-import java.util.Set;
-import java.util.stream.Collectors;
-import reactor.core.publisher.Flux;
 import io.raftwire.RaftwireException;
 import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.raft.admin.GroupStatus;
 import io.raftwire.raft.admin.RaftAdmin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import reactor.core.publisher.Flux;
 import reactor.netty.http.client.HttpClient;
 import reactor.netty.http.client.PrematureCloseException;
 

@@ -111,7 +111,10 @@ final class Reports {
       roles.put(RaftHost.hostOf(member.id()), Verdict.votes(member) ? "voter" : "learner");
       states.put(
           RaftHost.hostOf(member.id()),
-          member.own().map(own -> own.ready() ? "ready" : "not ready").orElse(refusing.contains(member.id()) ? Verdict.REFUSING : "down"));
+          member
+              .own()
+              .map(own -> own.ready() ? "ready" : "not ready")
+              .orElse(refusing.contains(member.id()) ? Verdict.REFUSING : "down"));
     }
     ArrayNode hosts = result.putArray("hosts");
     urls.forEach(

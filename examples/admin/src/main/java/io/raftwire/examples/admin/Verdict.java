@@ -35,7 +35,9 @@ final class Verdict {
   /** Returns the problems of a cluster of nodes or of one group, given its name. */
   static List<String> ofMembers(GroupStatus status, Set<MemberId> refusing, String name) {
     List<String> problems = new ArrayList<>(ofQuorum(status, name));
-    status.members().forEach(member -> problems.addAll(ofProcess("member " + member.id(), member, refusing)));
+    status
+        .members()
+        .forEach(member -> problems.addAll(ofProcess("member " + member.id(), member, refusing)));
     return problems;
   }
 

@@ -114,7 +114,8 @@ class VerdictTest {
             Optional.empty());
 
     List<String> found =
-        Verdict.ofHosts(status(members, true), Set.of(), ids(hosts), Map.of(), Map.of(7L, group), List.of());
+        Verdict.ofHosts(
+            status(members, true), Set.of(), ids(hosts), Map.of(), Map.of(7L, group), List.of());
 
     assertThat(String.join(" / ", found)).isEqualTo(problems);
   }
@@ -142,7 +143,12 @@ class VerdictTest {
 
     assertThat(
             Verdict.ofHosts(
-                status("rrrr", true), Set.of(), ids("1234"), Map.of(), Map.of(7L, group), List.of(move)))
+                status("rrrr", true),
+                Set.of(),
+                ids("1234"),
+                Map.of(),
+                Map.of(7L, group),
+                List.of(move)))
         .containsExactly("groups that wait for a move: 7");
   }
 
@@ -159,7 +165,9 @@ class VerdictTest {
             .boxed()
             .collect(Collectors.toMap(i -> MemberId.of(i + 1), i -> names.substring(i, i + 1)));
 
-    assertThat(Verdict.ofHosts(status(members, true), Set.of(), ids("12345"), zones, Map.of(), List.of()))
+    assertThat(
+            Verdict.ofHosts(
+                status(members, true), Set.of(), ids("12345"), zones, Map.of(), List.of()))
         .hasSize(fails ? 1 : 0)
         .allMatch(problem -> problem.startsWith("the catalog would stop with zone a"));
   }
@@ -179,7 +187,8 @@ class VerdictTest {
     Map<MemberId, String> zones = Map.of(MemberId.of(1), "a", MemberId.of(2), "b");
 
     assertThat(
-            Verdict.ofHosts(status("rvv", true), Set.of(), ids("123"), zones, Map.of(7L, group), List.of()))
+            Verdict.ofHosts(
+                status("rvv", true), Set.of(), ids("123"), zones, Map.of(7L, group), List.of()))
         .containsExactly(
             "host 1 has the application version 0 (expected: 2); update it",
             "host 3 has no zone, although others have one",
@@ -201,7 +210,8 @@ class VerdictTest {
     Map<Long, Placement> groups =
         LongStream.range(0, 500).boxed().collect(Collectors.toMap(id -> id, id -> stopped));
 
-    assertThat(Verdict.ofHosts(status("rrr", true), Set.of(), ids("123"), Map.of(), groups, List.of()))
+    assertThat(
+            Verdict.ofHosts(status("rrr", true), Set.of(), ids("123"), Map.of(), groups, List.of()))
         .containsExactly("groups that have stopped: 0, 1, 2, 3, 4, 5, 6, 7, 8, 9 and 490 more");
   }
 

@@ -33,7 +33,6 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the meters of a {@link RaftNode} under the names that etcd's dashboards query: {@code

@@ -204,7 +204,9 @@ class DashboardInteropTest {
     links.get("3>2").close();
     links.get("3>4").close();
     // To the others, this is a crash.
-    links.entrySet().stream().filter(link -> link.getKey().contains("5")).forEach(link -> link.getValue().close());
+    links.entrySet().stream()
+        .filter(link -> link.getKey().contains("5"))
+        .forEach(link -> link.getValue().close());
     // The receiver dials the stream.
     links.get("4>2").trickle(16 << 10, Duration.ofMillis(16));
     Message large = Payloads.bulk(MemberId.of(4), ByteString.copyFrom(new byte[256 << 10]));
@@ -534,7 +536,11 @@ class DashboardInteropTest {
     }
     Flux.fromIterable(nodes).flatMap(node -> node.start().then(node.found())).blockLast(SOON);
     int leader =
-        (int) await().until(() -> nodes.get(0).status().leader(), Optional::isPresent).orElseThrow().value();
+        (int)
+            await()
+                .until(() -> nodes.get(0).status().leader(), Optional::isPresent)
+                .orElseThrow()
+                .value();
     int follower = leader % 3 + 1;
     MeterRegistry third = registries.get(follower % 3);
     Page page = open(dashboard(third).serve(0), 1280, ColorScheme.DARK);

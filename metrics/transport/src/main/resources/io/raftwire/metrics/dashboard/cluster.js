@@ -343,7 +343,10 @@ export class Cluster {
   #describe(from, to) {
     const [own, other] = [this.report(from)?.links[to], this.report(to)?.links[from]];
     const state = this.#state(from, to, own, other);
-    if (!FLOWING.includes(state)) return {state};
+    // A snapshot needs no streams.
+    const carries =
+      state === 'connecting' && this.#transfers.has(`${from} ${to}`) && (own ?? other);
+    if (!FLOWING.includes(state) && !carries) return {state};
     // The sender's counters include what waits in its buffers, so they are only the fallback.
     const hints = {sender: own, role: this.role(from)};
     const flow = other

@@ -1,7 +1,6 @@
 // Copyright 2026 The Raftwire Authors. SPDX-License-Identifier: Apache-2.0
 // The matrix of who sends what to whom.
 
-import {FLOWING} from './cluster.js';
 import {make, rows, set} from './dom.js';
 import {bytes, bytesPerSecond, seconds} from './format.js';
 import {CLASSES} from './glossary.js';
@@ -41,11 +40,11 @@ function contents({totals = {}, classes = {}}, snapshot, split) {
 function showLink(cell, {cluster, titleOf, split}, from, to) {
   const link = cluster.link(from, to);
   const {state} = link;
-  const flows = FLOWING.includes(state);
+  const flows = 'rate' in link;
   const snapshot = flows && cluster.snapshots().find(one => one.from === from && one.to === to);
   const details = [
-    state === 'saturated' && state,
-    seconds(link.rtt),
+    state !== 'connected' && state,
+    state !== 'connecting' && seconds(link.rtt),
     link.saved > 0 && `${bytes(link.saved)} saved`,
   ];
   cell.dataset.state = state;

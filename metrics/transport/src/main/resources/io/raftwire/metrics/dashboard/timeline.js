@@ -58,7 +58,15 @@ function reported({cluster, nameOf, isHost, isNode}) {
     );
   const noun = isHost ? 'host' : 'member';
 
-  function describeLink({name, member, ends}) {
+  function describeLink({name, member, ends, time}) {
+    // A member may terminate as soon as it learns of its removal.
+    const isRemoval = peers.some(
+      one =>
+        one.name === 'removed' &&
+        one.member === member &&
+        Math.abs(one.time - time) < SIMULTANEOUS_MILLIS,
+    );
+    if (isRemoval && ['cut', 'stopped'].includes(name)) return false;
     const [words, tone] = MEMBER_CHANGES[name];
     return ends
       ? [`the link between ${ends.map(nameOf).join(' and ')} was ${name}`, tone]

@@ -239,13 +239,13 @@ final class Reconciler implements Ticker.Target {
     NodeStatus.Condition own =
         started == null ? NodeStatus.Condition.NO_LEADER : started.status().condition();
     return new HostReadiness(
-            phase,
-            host.isStalled(),
-            phase != Phase.STARTING && host.log.volume().isShort(),
-            host.isLogHung(),
-            HostReadiness.firstAwaited(awaited, this::place),
-            own,
-            own == NodeStatus.Condition.READY || groups.isAnyReady());
+        phase,
+        host.isStalled(),
+        phase != Phase.STARTING && host.log.volume().isShort(),
+        host.isLogHung(),
+        HostReadiness.firstAwaited(awaited, this::place),
+        own,
+        own == NodeStatus.Condition.READY || groups.isAnyReady());
   }
 
   private Phase phase() {

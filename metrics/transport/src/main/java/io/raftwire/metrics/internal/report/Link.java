@@ -81,7 +81,7 @@ public final class Link {
   private long minRoundTripNanos = Long.MAX_VALUE / 2;
   private boolean delaysProbes;
   private int congestedChecks;
-  private @Nullable Phase phase;
+  private Phase phase = Phase.CONNECTING;
   private long phaseEnd;
   private @Nullable Long firstStreamAt;
   // The event that has announced the current outage.
@@ -96,7 +96,7 @@ public final class Link {
     this.events = events;
     this.nanoTime = nanoTime;
     this.partitioned = partitioned;
-    enter(Phase.CONNECTING, GRACE_NANOS);
+    this.phaseEnd = nanoTime.getAsLong() + GRACE_NANOS;
   }
 
   /** See {@link PeerRecorder#transferred}. */
@@ -160,7 +160,8 @@ public final class Link {
     if (reason == LinkFailure.Reason.CLOSED_BY_PEER) {
       enter(Phase.STOPPED, GRACE_NANOS);
     } else if (phase != Phase.STOPPED) {
-      phase = null;
+      // This member closes a stream if it stops, or if it removes the peer or changes its URL.
+      enter(Phase.CONNECTING, reason == LinkFailure.Reason.LOCAL ? RECENT_NANOS : 0);
     }
   }
 
@@ -237,10 +238,10 @@ public final class Link {
     boolean sendsSnapshot = traffic(Direction.SEND).hasSnapshot();
     synchronized (this) {
       boolean up = dialledStreams > 0 && !partition;
-      if (firstStreamAt != null) {
-        announce(up ? null : phase() == Phase.STOPPED ? "stopped" : "cut");
-      } else if (sendsSnapshot) {
+      if (firstStreamAt == null && sendsSnapshot) {
         enter(Phase.JOINING, GRACE_NANOS);
+      } else if (firstStreamAt != null && (dialledStreams > 0 || phase() != Phase.CONNECTING)) {
+        announce(up ? null : phase() == Phase.STOPPED ? "stopped" : "cut");
       }
       // The heartbeats of an idle link also wait, during a pause of either process.
       boolean loaded = queued + sent - checkedSent >= MIN_LOAD_BYTES;

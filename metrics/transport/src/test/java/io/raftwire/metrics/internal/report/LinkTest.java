@@ -149,6 +149,16 @@ class LinkTest {
   }
 
   @Test
+  void aRemovalIsNoCut() {
+    connect();
+    disconnect(Reason.LOCAL);
+    stateAfter(1);
+    link.removed();
+
+    assertThat(events).map(TimelineEvent::name).containsExactly("removed");
+  }
+
+  @Test
   void aCrashHasNoGracePeriodEvenRightAfterAStart() {
     Stream.of(Direction.values()).forEach(link::streamOpened);
     disconnect(Reason.BROKEN);
