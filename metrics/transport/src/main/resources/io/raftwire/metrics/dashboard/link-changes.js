@@ -12,8 +12,8 @@ export const SIMULTANEOUS_MILLIS = 5000;
 // The members notice a lost connection after their own timeouts, and dial again after a backoff.
 export const LINK_CHANGE_MILLIS = 10_000;
 
-// A member checks its links once a second, so its events are up to that much late.
-const CHECK_MILLIS = 1000;
+// The times of two members' events are comparable only within the delay of their reports.
+const JITTER_MILLIS = 1000;
 
 const LOSSES = ['cut', 'stopped'];
 const RETURNS = ['restored', 'restarted'];
@@ -73,7 +73,8 @@ export function peerChanges(events, cluster) {
   const last = new Map();
   return events.flatMap(({name, peer, time}) => {
     // To a member that joins, the old ones are new.
-    const isOld = name === 'added' && cluster.ids.some(id => knew(cluster, id, peer, time));
+    const isOld =
+      name === 'added' && cluster.ids.some(id => knew(cluster, id, peer, time - JITTER_MILLIS));
     if (!['added', 'removed'].includes(name) || isOld || last.get(peer) === name) return [];
     last.set(peer, name);
     return {name, time, member: peer};
@@ -107,7 +108,7 @@ function outagesIn(events) {
 function explain(first, open, all, cluster) {
   const {name, reporter, peer, time} = first;
   /** @param {Outage} other */
-  const overlaps = other => other.time < first.until + CHECK_MILLIS && other.until > time;
+  const overlaps = other => other.time < first.until && other.until > time;
   const alike = open.filter(
     other =>
       other === first ||
@@ -129,9 +130,12 @@ function explain(first, open, all, cluster) {
         !all.some(one => one.reporter === id && one.peer === member && overlaps(one)),
     );
     if (isLikely && !stillReaches) {
-      // A frozen member loses the others when it continues.
-      const own = alike.filter(one => one.reporter === member);
-      return {subject: {member}, joined: [...about, ...own]};
+      // A frozen member loses the others only when it continues, just before they regain it.
+      const own = open.filter(
+        one =>
+          one.reporter === member && one.since < time && one.time < first.until + JITTER_MILLIS,
+      );
+      return {subject: {member}, joined: [first, ...about, ...own]};
     }
   }
   const haveAllReported = cluster.ids.every(
@@ -150,5 +154,5 @@ function explain(first, open, all, cluster) {
  * @param {number} time
  */
 function knew(cluster, id, peer, time) {
-  return (cluster.acquaintance(id, peer)?.from ?? Infinity) < time - CHECK_MILLIS;
+  return (cluster.acquaintance(id, peer)?.from ?? Infinity) < time;
 }

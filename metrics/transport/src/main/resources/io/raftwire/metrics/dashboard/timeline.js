@@ -117,7 +117,9 @@ function reported({cluster, nameOf, isHost, isNode}) {
       case 'leader-lost':
         return (
           !accompanies(['cut', 'stopped', 'removed'], event.peer, event) &&
-          !near('elected', event).some(({time}) => time >= event.time) && [
+          !near('elected', event).some(
+            one => one.reporter === event.reporter && one.time >= event.time,
+          ) && [
             event.peer === event.reporter
               ? `${subject} no longer leads`
               : `${subject} lost the leader ${peer}`,
@@ -176,7 +178,7 @@ function changes({meters, nameOf, isHost, cluster, local = cluster.local}) {
   function describe({name, tags, time, from, to}) {
     switch (name) {
       case 'raftwire.member.voter':
-        if (isFirst(time)) return false;
+        if (isFirst(time) || (from === null && cluster.isOutsider())) return false;
         return [
           `member ${nameOf(tags.peer)} ${to === null ? 'was removed' : `${from === null ? 'was added as' : 'became'} a ${to ? 'voter' : 'learner'}`}`,
           'plain',
