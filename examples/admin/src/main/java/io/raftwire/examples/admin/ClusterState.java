@@ -64,8 +64,7 @@ record ClusterState(Map<String, JsonNode> reports) {
     if (phases.contains("STOPPED")) {
       return "stopped";
     } else if (phases.size() < ends.size()) {
-      boolean returns = ends.stream().anyMatch(end -> !isCut(end) && end.has("phase"));
-      return returns && !phases.isEmpty() ? "connecting" : "unknown";
+      return returns(id) && !phases.isEmpty() ? "connecting" : "unknown";
     } else if (phases.contains("JOINING") || !(phases.isEmpty() || phases.contains(""))) {
       return "connecting";
     }
@@ -88,7 +87,15 @@ record ClusterState(Map<String, JsonNode> reports) {
     }
     String state = combine(own, other);
     boolean isBroken = !state.equals("unknown") && !FLOWING.contains(state);
-    return isBroken && (expects(from, own) || expects(to, other)) ? "connecting" : state;
+    // While a member returns, the reports of two ends may be from different moments.
+    boolean isEarly = !state.equals("cut") && (returns(from) || returns(to));
+    return isBroken && (isEarly || expects(from, own) || expects(to, other)) ? "connecting" : state;
+  }
+
+  private boolean returns(String id) {
+    return reports.keySet().stream()
+        .map(other -> end(other, id))
+        .anyMatch(end -> end.has("phase") && !isCut(end));
   }
 
   // A joining member learns of its peers as it catches up.

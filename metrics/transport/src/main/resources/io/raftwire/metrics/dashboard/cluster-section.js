@@ -15,7 +15,8 @@ export function clusterSection() {
     return {
       element,
       show({cluster}) {
-        const {count: all, first, failures} = cluster.report(cluster.local)?.[name] ?? {};
+        const own = cluster.isStopping() ? undefined : cluster.report(cluster.local);
+        const {count: all, first, failures} = own?.[name] ?? {};
         element.dataset.tone = all ? tone : 'plain';
         const causes = failures?.length ? ` (for example that of ${failures.join(', or ')})` : '';
         set(

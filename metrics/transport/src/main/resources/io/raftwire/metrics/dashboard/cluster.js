@@ -210,6 +210,13 @@ export class Cluster {
     return membersIn(this.report(this.local));
   }
 
+  /** Returns whether this member is shutting down, so that it no longer sees the others. */
+  isStopping() {
+    return (
+      ['STOPPING', 'STOPPED'].includes(this.condition(this.local)) && !this.isFaulty(this.local)
+    );
+  }
+
   /** Returns whether this member knows the members, and is none of them. */
   isOutsider() {
     return this.#members().length > 0 && !this.#members().includes(this.local);
@@ -311,10 +318,8 @@ export class Cluster {
     const isCut = ({state}) => state === 'cut';
     const says = phase => links.some(link => isCut(link) && link.phase === phase);
     if (says('STOPPED')) return 'stopped';
-    if (!links.every(isCut)) {
-      const returns = links.some(link => !isCut(link) && link.phase);
-      return returns && links.some(isCut) ? 'connecting' : undefined;
-    }
+    if (!links.every(isCut))
+      return this.#returns(id) && links.some(isCut) ? 'connecting' : undefined;
     // To a member that has just started, a peer that is long dead is new too.
     if (says('JOINING') || (links.length && links.every(({phase}) => phase))) return 'connecting';
     // A single report cannot show whether a peer is down or this member is cut off.
@@ -368,7 +373,14 @@ export class Cluster {
     const expects = (id, link) =>
       link ? link.phase : ![undefined, 'READY'].includes(conditionIn(this.report(id)));
     if (expects(from, own) || expects(to, other)) return 'connecting';
+    // While a member returns, the reports of two ends may be from different moments.
+    if (state !== 'cut' && [from, to].some(id => this.#returns(id))) return 'connecting';
     return [from, to].some(id => this.#hasJustLost(id)) ? 'unknown' : state;
+  }
+
+  /** Returns whether a member has just connected to another. */
+  #returns(id) {
+    return this.reports.some(({links}) => links[id]?.phase && links[id].state !== 'cut');
   }
 
   /** Until the others have reported again, a member that has died would look like a cut link. */

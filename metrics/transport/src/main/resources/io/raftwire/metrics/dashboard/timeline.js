@@ -117,6 +117,7 @@ function reported({cluster, nameOf, isHost, isNode}) {
       case 'leader-lost':
         return (
           !accompanies(['cut', 'stopped', 'removed'], event.peer, event) &&
+          !accompanies(['stopped', 'removed'], event.reporter, event) &&
           !near('elected', event).some(
             one => one.reporter === event.reporter && one.time >= event.time,
           ) && [
@@ -186,6 +187,7 @@ function changes({meters, nameOf, isHost, cluster, local = cluster.local}) {
       case 'raftwire.host.failed.groups':
         return to > from && [`an error stopped a group${repeated(to - from)}`, 'bad'];
       case 'raftwire.host.stopped.groups':
+        if (cluster.isStopping()) return false;
         return to
           ? [`no quorum in ${to} of the groups`, 'bad']
           : to === 0 && from > 0 && ['every group has a quorum', 'plain'];

@@ -98,8 +98,7 @@ class Diagnosis {
     const isWaiting = !this.#view.isHost && ![undefined, 'READY'].includes(condition);
     // A joining member learns of the others from its first snapshot.
     const isAlone = isWaiting && !voters.length && !this.#cluster.snapshots().length;
-    if (['STOPPING', 'STOPPED'].includes(condition) && !this.#cluster.isFaulty(this.#own.id)) {
-      // It no longer sees the others.
+    if (this.#cluster.isStopping()) {
       const removed = `${this.#subject([this.#own.id])} was removed`;
       this.#add('change', this.#cluster.isOutsider() ? removed : this.#describe(this.#own.id));
     } else if (this.#own.cluster === '0' || isAlone) {
