@@ -515,7 +515,9 @@ class DashboardInteropTest {
     assertThat(own.locator("#matrix td[data-state=cut]")).hasCount(4);
     assertThat(page.locator("#leader strong")).hasText("none");
     assertThat(page.locator("#role")).hasText("not ready");
-    assertThat(page.locator("#timeline")).containsText("Member " + leader + " no longer leads");
+    // The partition may have made it transfer the leadership, which is no loss.
+    assertThat(page.locator("#timeline"))
+        .containsText(Pattern.compile("Member " + leader + " (no longer leads|lost the leader)"));
     assertThat(page.locator("#timeline")).containsText("Election: the leader is " + leader);
     assertThat(page.content()).doesNotContain("secret");
 
