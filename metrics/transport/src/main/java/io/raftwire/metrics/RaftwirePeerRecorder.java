@@ -45,8 +45,8 @@ final class RaftwirePeerRecorder implements PeerRecorder {
   private final Disposable.Swap shown = Disposables.swap();
   // The number of open streams by channel and direction. Guarded by this.
   private final Map<List<?>, Integer> streams = new HashMap<>();
-  // Guarded by this.
-  private boolean active;
+  // Written under this lock.
+  private volatile boolean active;
   private volatile @Nullable Supplier<PeerUrls> urls;
 
   RaftwirePeerRecorder(
@@ -180,7 +180,7 @@ final class RaftwirePeerRecorder implements PeerRecorder {
     ZeroSeries.ofPeer(meters);
     ZeroSeries.ofLane(meters, channel);
     if (channel != PeerChannel.PIPELINE) {
-      meters.gaugeValue(RaftwireMeter.PEER_ACTIVE);
+      meters.gauge(RaftwireMeter.PEER_ACTIVE, () -> active ? 1 : 0);
       meters.gauge(RaftwireMeter.PEER_PARTITIONED, () -> link.isPartitioned() ? 1 : 0);
     }
   }
@@ -189,14 +189,12 @@ final class RaftwirePeerRecorder implements PeerRecorder {
   public synchronized void active() {
     active = true;
     etcd.active();
-    meters.gaugeValue(RaftwireMeter.PEER_ACTIVE).set(1);
   }
 
   @Override
   public synchronized void inactive(LinkFailure cause) {
     active = false;
     etcd.inactive(cause);
-    meters.gaugeValue(RaftwireMeter.PEER_ACTIVE).set(0);
     forgetProbe();
     count(RaftwireMeter.PEER_DISCONNECTS, 1, cause.reason().label());
   }

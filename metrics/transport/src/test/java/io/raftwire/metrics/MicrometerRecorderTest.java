@@ -326,6 +326,16 @@ class MicrometerRecorderTest {
         .doesNotContain("raftwire.peer.active", "etcd_network_active_peers");
   }
 
+  @Test
+  void aRemoteThatHasGoneAwayIsNoInactivePeer() {
+    PeerRecorder remote = MicrometerRecorder.builder(registry).build().peer(LOCAL, PEER);
+    remote.lane(PeerChannel.PIPELINE, Traffic.lane());
+    remote.active();
+    remote.inactive(LinkFailure.of(PeerChannel.PIPELINE, "post", Reason.CONNECT, "refused"));
+
+    assertThat(registry.find("raftwire.peer.active").meters()).isEmpty();
+  }
+
   // ---- a registry that drops the peer tag -----------------------------------------------------
 
   @ParameterizedTest
