@@ -174,6 +174,8 @@ test('a peer without gauges has been removed, unless it has only sent a snapshot
   const {links} = viewOfSeries(
     'peer',
     [RECEIVED, {peer: '2', channel: 'snapshot'}, [0, 9000]],
+    [RECEIVED, {peer: '2', channel: 'message'}, [0, 300]],
+    ['raftwire.queue.bytes', {peer: '2', channel: 'pipeline'}, [null, 0]],
     [RECEIVED, {peer: '3', channel: 'message'}, [70, 70]],
     [RECEIVED, {peer: '4', channel: 'message'}, [0, 0]],
     [ACTIVE, {peer: '4'}, [0, null]],

@@ -4,7 +4,7 @@
 import {compareIds} from './cluster.js';
 import {assignColors} from './colors.js';
 import {Meters, REMOVED} from './meters.js';
-import {NON_PEERS, RECEIVED, SENT} from './names.js';
+import {NON_PEERS, QUEUED, RECEIVED, SENT} from './names.js';
 
 const {compare} = new Intl.Collator('en', {numeric: true});
 
@@ -13,8 +13,6 @@ const SILENT_SECONDS = 3;
 // The last two colors of dashboard.css, which are grey.
 const NON_PEER_COLORS = {unknown: 9, clients: 8, [REMOVED]: 9};
 const LABELS = {...NON_PEERS, [REMOVED]: 'former peers'};
-// Only a peer has streams and probes.
-const PEER_CHANNELS = {channel: channel => ['msgapp', 'message', 'probe'].includes(channel)};
 const ACTIVE = 'raftwire.peer.active';
 
 /** Adds the colors of new members to the settings. Without live data, the present is unknown. */
@@ -46,7 +44,8 @@ export function viewOf(data, cluster, settings, extension, isLive = true) {
     const {peer} = filter;
     if (NON_PEERS[peer]) return 'not a peer';
     const active = meters.last(ACTIVE, filter);
-    if (active === null) return wasPeer(filter) ? 'removed' : 'not added yet';
+    // A removed peer has no gauges. The sender of a joining member's snapshot has a queue.
+    if (active === null) return meters.last(QUEUED, filter) === null ? 'removed' : 'not added yet';
     if (!isLive) return 'unknown';
     // Only a leader and its followers must respond to each other. A follower ignores a candidate
     // while it has a leader.
@@ -62,18 +61,6 @@ export function viewOf(data, cluster, settings, extension, isLive = true) {
     // A peer that was just added or removed may be in the sample, but not in the report.
     if (!own.links[peer] && !active) return 'unknown';
     return cluster.fault(peer) ?? (silent ? 'silent' : 'connected');
-  }
-
-  // A joining member also has counters for the sender of its snapshot, which is no peer yet.
-  function wasPeer(filter) {
-    return (
-      meters.find(ACTIVE, filter).length > 0 ||
-      [SENT, RECEIVED].some(
-        wire =>
-          meters.find(wire, filter).some(one => one.gone) ||
-          meters.last(wire, {...filter, ...PEER_CHANNELS}) > 0,
-      )
-    );
   }
 
   // Also the links that have left the registry, since the totals include them.

@@ -88,6 +88,7 @@ class MembershipPageInteropTest {
       assertThat(page.locator("#snapshots li")).containsText("to 4");
       assertThat(page.locator("#verdict")).containsText("receives a snapshot");
       assertThat(total(joiner, leader, "received")).containsText(Pattern.compile("\\d{3} KiB|MiB"));
+      assertThat(row(joiner, leader)).hasAttribute("data-state", "not added yet");
       assertBytesOnFirstScreen(page, "joining");
       assertBytesOnFirstScreen(joiner, "joiner");
       toJoiner.trickle(64 << 10, Duration.ZERO);
