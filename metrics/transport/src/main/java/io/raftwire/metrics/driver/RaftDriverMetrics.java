@@ -79,8 +79,7 @@ public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
     gauges = new MemberGauges(registry, Tags.of(tags), this::isExpired);
     reports = Reports.of(registry);
     unreadySince = clock.monotonicTime();
-    reports.detail("conditionName", this::conditionName);
-    reports.detail("condition", () -> conditionName().toLowerCase(Locale.ROOT).replace('_', ' '));
+    reportCondition();
     meters.gauge(MemberMeter.READY, () -> isReady() ? 1 : 0);
     meters.gauge(MemberMeter.UNREADY_TIME, () -> isReady() ? 0 : nanosSince(unreadySince));
     meters.gauge(MemberMeter.UPGRADE_REQUIRED, () -> requiresUpgrade() ? 1 : 0);
@@ -90,6 +89,11 @@ public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
       meters.gauge(
           MemberMeter.STAGE_ACTIVE, () -> nanosSince(callStarts.get(stage)), stage.label());
     }
+  }
+
+  private void reportCondition() {
+    reports.detail("conditionName", this::conditionName);
+    reports.detail("condition", () -> conditionName().toLowerCase(Locale.ROOT).replace('_', ' '));
   }
 
   private String conditionName() {
@@ -127,6 +131,7 @@ public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
     recordHang(status, Condition.APPLY_STAGE_HANGS, StageName.APPLY);
     statusTime = clock.monotonicTime();
     last = status;
+    reportCondition(); // Another driver of this registry may have closed.
     if (isReady()) {
       unreadySince = statusTime;
     }

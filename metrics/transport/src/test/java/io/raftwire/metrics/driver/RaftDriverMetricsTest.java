@@ -314,7 +314,7 @@ class RaftDriverMetricsTest {
   }
 
   @Test
-  void driversThatShareARegistryAreDistinguishedByTags() {
+  void driversThatShareARegistryAreDistinguishedByTags() throws IOException {
     MeterRegistry shared = new SimpleMeterRegistry(SimpleConfig.DEFAULT, clock);
     RaftDriverMetrics ofFour = new RaftDriverMetrics(shared, Tags.of("cluster", "a"));
     RaftDriverMetrics ofFive = new RaftDriverMetrics(shared, Tags.of("cluster", "b"));
@@ -331,6 +331,10 @@ class RaftDriverMetricsTest {
     ofFive.close();
     assertThat(shared.getMeters()).allMatch(meter -> "a".equals(meter.getId().getTag("cluster")));
     assertThat(shared.get(MemberMeter.READY.getName()).gauge().value()).isOne();
+    pass(200);
+    JsonNode report = new ObjectMapper().readTree(Reports.of(shared).report(four.id));
+    assertThat(report.path("conditionName").asText()).isEqualTo("READY");
+    assertThat(report.path("applied").asInt()).isEqualTo(10);
   }
 
   private void isolate(long id) {

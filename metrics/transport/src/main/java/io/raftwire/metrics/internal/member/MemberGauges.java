@@ -67,6 +67,10 @@ public final class MemberGauges implements AutoCloseable {
     own.gauge(MemberMeter.IS_LEADER, () -> state.leads() && leader() != null ? 1 : 0);
     own.gauge(MemberMeter.COMMITTED, () -> state.committed());
     own.gauge(MemberMeter.APPLIED, () -> state.applied());
+    reportIndexes();
+  }
+
+  private void reportIndexes() {
     reports.detail("committed", () -> state.committed());
     reports.detail("applied", () -> state.applied());
   }
@@ -101,6 +105,7 @@ public final class MemberGauges implements AutoCloseable {
   /** Records the members, and removes the gauges of former ones. */
   public synchronized void update(MemberId self, Map<MemberId, Member> all) {
     reports.showIfAbsent(self);
+    reportIndexes(); // Another driver of this registry may have closed.
     Set<MemberId> removed = new HashSet<>(members.keySet());
     // The series name this member, which may have been replaced by one with another id.
     if (self.equals(local)) {
