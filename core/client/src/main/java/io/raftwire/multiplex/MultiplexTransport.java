@@ -59,6 +59,15 @@ public interface MultiplexTransport {
   Mono<Void> stop();
 
   /**
+   * Makes a later {@link #stop} close the streams as a crash would, so that the peers do not take
+   * it for a planned one. By default, it does nothing.
+   *
+   * @hidden
+   */
+  @InternalApi
+  default void markFailed() {}
+
+  /**
    * Returns what decides which clients the peer port accepts, in a form that the client port of the
    * same protocol understands. By default, it is empty.
    *

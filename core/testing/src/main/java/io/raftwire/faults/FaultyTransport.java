@@ -504,6 +504,15 @@ public final class FaultyTransport implements RaftTransport {
    */
   @InternalApi
   @Override
+  public void markFailed() {
+    transport.markFailed();
+  }
+
+  /**
+   * @hidden
+   */
+  @InternalApi
+  @Override
   public Optional<Object> peerTrust() {
     return transport.peerTrust();
   }

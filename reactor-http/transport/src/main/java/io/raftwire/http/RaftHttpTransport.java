@@ -461,6 +461,15 @@ public final class RaftHttpTransport implements RaftTransport {
    */
   @InternalApi
   @Override
+  public void markFailed() {
+    events.markFailed();
+  }
+
+  /**
+   * @hidden
+   */
+  @InternalApi
+  @Override
   public Optional<Object> peerTrust() {
     return Optional.ofNullable(config.tls());
   }

@@ -104,10 +104,10 @@ class AdminWatchTest {
       nodes.get(0).kill().then(nodes.get(1).kill()).block(Lab.PATIENCE);
       await(
           now ->
-              now.at("/members/0/state").asText().matches("stopped, last report \\d+ s ago")
+              now.at("/members/0/state").asText().matches("unknown, last report \\d+ s ago")
                   && now.at("/members/2/state").asText().contains("leader")
                   && now.at("/members/0/lag").isNull());
-      await(now -> now.at("/links/2/to 1").asText().equals("stopped"));
+      await(now -> now.at("/links/2/to 1").asText().equals("cut"));
     }
   }
 

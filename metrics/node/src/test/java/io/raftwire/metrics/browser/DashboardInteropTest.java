@@ -641,8 +641,7 @@ class DashboardInteropTest {
 
     hosts.subList(1, 3).forEach(host -> host.kill().block(SOON));
     assertThat(page.locator("#peers strong")).hasText("0 of 2");
-    assertThat(page.locator("#verdict"))
-        .containsText("12 groups have no quorum: hosts 2 and 3 have stopped");
+    assertThat(page.locator("#verdict")).containsText("Host 1 reaches no other host");
     assertThat(page.locator("#leaderless")).hasAttribute("data-tone", "bad");
     assertTotals(page, registry);
   }
@@ -692,7 +691,7 @@ class DashboardInteropTest {
     assertThat(lags).hasText(new String[] {"0", "0", "0", missed, "–"});
     assertThat(page.locator("#stopped")).hasText("1 group stopped without a quorum: 2");
     assertThat(page.locator("#verdict"))
-        .containsText("1 group has no quorum: hosts 4 and 5 have stopped");
+        .containsText("1 group has no quorum: hosts 4 and 5 are down");
     assertThat(page.locator("#at-risk"))
         .hasText("One more failure would stop 1 group: 3 (for example that of host 1)");
     assertThat(page.locator("#timeline")).containsText("No quorum in 1 of the groups");

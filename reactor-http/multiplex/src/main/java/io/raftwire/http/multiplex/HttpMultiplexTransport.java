@@ -171,6 +171,15 @@ public final class HttpMultiplexTransport implements MultiplexTransport {
    */
   @InternalApi
   @Override
+  public void markFailed() {
+    hosts.markFailed();
+  }
+
+  /**
+   * @hidden
+   */
+  @InternalApi
+  @Override
   public Optional<Object> peerTrust() {
     return Optional.ofNullable(config.tls());
   }

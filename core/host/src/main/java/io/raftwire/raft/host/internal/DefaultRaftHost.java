@@ -295,7 +295,10 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
     balancer.stop();
     driver.stop();
     reconciler.stop();
-    return groups.idle().doOnTerminate(config.recorder()::stopped).then(Mono.defer(router::stop));
+    return groups
+        .idle()
+        .doOnTerminate(config.recorder()::stopped)
+        .then(Mono.defer(() -> router.stop(host.hasCrashed())));
   }
 
   // ---- admin requests

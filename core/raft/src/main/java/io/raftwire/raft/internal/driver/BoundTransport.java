@@ -14,6 +14,7 @@ import io.raftwire.raft.driver.ClusterMembers;
 import io.raftwire.raft.driver.RaftDriver;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -91,6 +92,10 @@ final class BoundTransport {
         invited.add(voter);
       }
     }
+  }
+
+  void markFailed() {
+    Optional.ofNullable(transport).ifPresent(RaftTransport::markFailed);
   }
 
   /** Returns {@code Peer.receiveProgress} of a member, or 0 without a transport. */

@@ -326,6 +326,7 @@ public final class DriverLifecycle {
     boolean removed = cause instanceof MemberRemovedException;
     if (cause != null && !removed) {
       log.error("{}: the Raft driver has failed", id, cause);
+      transport.markFailed();
     } else if (stopped == null) {
       log.info("{}: the Raft driver has stopped{}", id, removed ? " after its removal" : "");
     }

@@ -91,6 +91,11 @@ public final class HostLinks implements Callers {
     return inbound.frames();
   }
 
+  /** Implements {@link MultiplexTransport#markFailed}. */
+  public void markFailed() {
+    events.markFailed();
+  }
+
   /** Implements {@link MultiplexTransport#events}. */
   public Flux<TransportEvent> events() {
     return events.events();

@@ -32,6 +32,7 @@ public final class EventBus {
   private final Set<Sinks.Many<TransportEvent>> subscribers = ConcurrentHashMap.newKeySet();
   private boolean completed;
   private volatile boolean stopping;
+  private volatile boolean failed;
   private long droppedAtStop;
 
   /** Publishes an event. */
@@ -45,6 +46,15 @@ public final class EventBus {
   /** Notes that the transport has begun to stop. */
   public void markStopping() {
     stopping = true;
+  }
+
+  /** Notes that the transport's owner has failed, so that its stop is not a planned one. */
+  public void markFailed() {
+    failed = true;
+  }
+
+  boolean hasFailed() {
+    return failed;
   }
 
   boolean isStopping() {

@@ -100,6 +100,11 @@ public final class RemoteMember implements Callers.KnownCaller {
     return events.logLimiter();
   }
 
+  /** Returns whether the local member has failed. */
+  public boolean hasOwnerFailed() {
+    return events.hasFailed();
+  }
+
   // ---- handshakes -------------------------------------------------------------------------------
 
   /** Returns an element for each open stream from the member. The list is live and thread-safe. */

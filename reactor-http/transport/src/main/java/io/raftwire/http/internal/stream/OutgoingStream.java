@@ -394,14 +394,15 @@ public final class OutgoingStream<T> extends ChannelInboundHandlerAdapter
     pieces.forEach(ByteBuf::release);
     pieces.clear();
     lost(finishBatch());
-    close(midMessage);
+    // The peer takes a last chunk for a planned stop.
+    close(midMessage || member.hasOwnerFailed());
     onClosed.accept(this, cause);
   }
 
-  /** Closes the channel, after a last chunk if it is writable and no message is half written. */
-  private void close(boolean midMessage) {
+  /** Closes the channel, after a last chunk if it is writable and the close is not abrupt. */
+  private void close(boolean abrupt) {
     ChannelHandlerContext ctx = context;
-    if (ctx == null || midMessage || !channel.isActive() || !channel.isWritable()) {
+    if (ctx == null || abrupt || !channel.isActive() || !channel.isWritable()) {
       channel.close();
       return;
     }

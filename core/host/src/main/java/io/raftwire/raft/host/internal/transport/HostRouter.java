@@ -151,7 +151,10 @@ public final class HostRouter implements HostTransport {
   }
 
   /** Stops the transport, if it is open. */
-  public Mono<Void> stop() {
+  public Mono<Void> stop(boolean crashed) {
+    if (crashed && transport != null) {
+      transport().markFailed();
+    }
     monitor.stop();
     subscriptions.dispose();
     drops.close();

@@ -32,6 +32,11 @@ public record Termination(@Nullable Throwable cause, boolean clean) {
     return cause instanceof MemberRemovedException;
   }
 
+  /** Returns whether the node has failed or was killed. */
+  public boolean isCrash() {
+    return !clean && !isRemoval();
+  }
+
   public RequestException toException(boolean indeterminate) {
     if (isRemoval()) {
       return new RequestException(

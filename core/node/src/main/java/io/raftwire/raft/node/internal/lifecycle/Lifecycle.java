@@ -533,7 +533,7 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
             raft.close(why),
             // A state machine that hangs delays the release, while the group lacks this voter.
             Mono.<Void>fromRunnable(this::reportStop),
-            Mono.defer(this::closeTransport),
+            Mono.defer(() -> closeTransport(why)),
             applier.close(why.clean(), () -> writer.directory().retain(node.group())),
             // A host that stops starts no further node, and opening the log again makes it durable.
             Mono.defer(
@@ -546,7 +546,10 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
     return true;
   }
 
-  private Mono<Void> closeTransport() {
+  private Mono<Void> closeTransport(Termination why) {
+    if (why.isCrash()) {
+      transport.replicaCrashed();
+    }
 
     if (identity != null) {
       identity.close();

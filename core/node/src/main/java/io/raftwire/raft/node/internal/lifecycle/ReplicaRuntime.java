@@ -501,6 +501,12 @@ public final class ReplicaRuntime implements Service {
         .subscribe(null, this::closed, () -> closed(null));
   }
 
+  /** Returns whether this host has failed or was killed. */
+  public boolean hasCrashed() {
+    Termination why = aborted.get();
+    return why != null && why.isCrash();
+  }
+
   /** Refuses further replicas, and returns those that have not terminated, by group. */
   private synchronized List<Lifecycle<?, ?>> refuseReplicas() {
     running.markStopping();

@@ -24,6 +24,9 @@ public interface HostTransport extends HostMonitor.Transport {
   /** Disconnects a group's replica, if it is connected. */
   Mono<Void> detach(long group);
 
+  /** Notes that a replica has crashed. A host's transport goes on for the other groups. */
+  default void replicaCrashed() {}
+
   /** Dials a member at some URLs, until the matching {@link #release}. */
   void retain(ReplicaEndpoint from, MemberId member, PeerUrls urls);
 

@@ -99,6 +99,11 @@ public final class MemberTransport implements HostTransport {
         });
   }
 
+  @Override
+  public void replicaCrashed() {
+    Optional.ofNullable(connection).ifPresent(last -> last.transport().markFailed());
+  }
+
   /** See {@link RaftTransport#peerTrust}. The replica must have been attached. */
   public Optional<Object> peerTrust() {
     return connection().transport().peerTrust();
