@@ -8,21 +8,27 @@
 # The rules work with scrapes or pushes at any interval of up to a minute, so a window is at least 2m.
 # A rate stays above 0 for one window after its cause has stopped. With a window of 3m and "for: 5m",
 # a single burst raises no alert, and neither does a restart that takes less than two minutes.
+#
+# Some rules excuse a fault that looks like a join or a rolling restart. An outage can look like that
+# for ever, so the excuse ends after 45 minutes: <fault> unless (<excuse> unless <45 minutes of fault>).
+# A subquery [1h:1m] counts those minutes. min_over_time would take a new series for a lasting fault.
 groups:
   - name: raftwire
     rules:
+      # A peer in a crash loop returns before "for" has passed, so five losses in an hour count too.
       # OTLP does not mark the end of a series, so a removed peer's last value would hold for 5 minutes.
       # A member that does not vote may have been removed. If it is a learner, the voters report the link.
       - alert: RaftwirePeerInactive
         expr: |
-          raftwire_peer_active == 0 and present_over_time(raftwire_peer_active[2m])
+          (raftwire_peer_active == 0 or changes(raftwire_peer_active[1h]) > 8 and changes(raftwire_peer_active[15m]) > 0)
+          and present_over_time(raftwire_peer_active[2m])
           unless on (job, instance) (raftwire_member_local unless on (job, instance) raftwire_member_local * raftwire_member_voter == 1)
         for: 3m
         labels:
           severity: warning
         annotations:
           summary: "Member {{ $labels.local }} has no connection to {{ $labels.peer }}"
-          description: "No stream is open and no request succeeds. The cluster has no leader if a majority of its members cannot reach each other. For the cause, see raftwire_peer_disconnects_total by reason, or the log."
+          description: "No stream is open and no request succeeds, or the connection was lost five times within an hour. The cluster has no leader if a majority of its members cannot reach each other. For the cause, see raftwire_peer_disconnects_total by reason, or the log."
           runbook: "core/node/OPERATIONS.md#raftwirepeerinactive"
       - alert: RaftwirePeerFlapping
         expr: sum by (job, instance, local, peer, channel, direction) (increase(raftwire_opened_streams_total[5m])) > 10
@@ -84,7 +90,10 @@ groups:
       - alert: RaftwireSnapshotsFailing
         expr: |
           sum by (job, instance, local, peer, reason) (raftwire_snapshot_failures_total{reason!="busy"} - min_over_time(raftwire_snapshot_failures_total[15m])) > 1
-          unless on (job, instance, peer) increase(raftwire_snapshot_duration_seconds_count[15m]) > 0
+          unless on (job, instance, peer) (
+            increase(raftwire_snapshot_duration_seconds_count[15m]) > 0
+            unless on (job, instance, peer) count_over_time((increase(raftwire_snapshot_failures_total{reason!="busy"}[10m]) > 0)[1h:1m]) >= 45
+          )
           unless on (job, instance, peer) (present_over_time(raftwire_peer_active[15m]) unless present_over_time(raftwire_peer_active[2m]))
         for: 5m
         labels:
@@ -151,7 +160,10 @@ groups:
       - alert: RaftwireGroupsAtRisk
         expr: |
           raftwire_host_at_risk_groups > 0
-          unless on (job, instance) (raftwire_peer_active == 1 and min_over_time(raftwire_peer_active[3m]) == 0)
+          unless on (job, instance) (
+            raftwire_peer_active == 1 and min_over_time(raftwire_peer_active[3m]) == 0
+            unless on (job, instance) count_over_time((raftwire_host_at_risk_groups > 0)[1h:1m]) >= 45
+          )
         for: 10m
         labels:
           severity: warning
@@ -169,15 +181,23 @@ groups:
           summary: "A replica cannot be moved or rebuilt, as seen from {{ $labels.instance }}"
           description: "raftwire-admin status names the groups and the obstacles. Usually a host must be started or added, or needs disk space."
           runbook: "core/node/OPERATIONS.md#raftwiremoveblocked"
-      # A joining member first receives a snapshot, and then has 30 minutes to catch up as a learner.
-      # A member that neither votes nor has a leader may have been removed.
+      # A joining member receives a snapshot, and has 30 minutes to catch up as a learner.
+      # A member that does not vote was removed, unless it has a leader or a member with a leader lists it.
       - alert: RaftwireNotReady
         expr: |
           raftwire_node_unready_time_seconds > 60
-          unless on (job, instance) max_over_time(raftwire_snapshot_inflight_transfers{direction="receive"}[3m]) > 0
+          unless on (job, instance) (
+            max_over_time(raftwire_snapshot_inflight_transfers{direction="receive"}[3m]) > 0
+            unless on (job, instance) raftwire_node_unready_time_seconds >= 45 * 60
+          )
           unless on (job, instance) (
             (raftwire_member_local unless on (job, instance) raftwire_member_local * raftwire_member_voter == 1)
-            and on (job, instance) (etcd_server_has_leader == 0 or raftwire_node_unready_time_seconds < 1800)
+            unless on (job, instance) (
+              raftwire_node_unready_time_seconds >= 30 * 60 and on (job, instance) (
+                etcd_server_has_leader == 1
+                or raftwire_member_local == 1 and on (job, peer) (raftwire_member_local and on (job, instance) etcd_server_has_leader == 1)
+              )
+            )
           )
         labels:
           severity: critical
@@ -191,15 +211,27 @@ groups:
       - alert: RaftwireFollowerLagging
         expr: |
           (
-            10000 < raftwire_member_lag_entries < 2^32
+            raftwire_member_lag_entries > 10000
             unless on (job, instance, peer) raftwire_member_local == 1
-            unless on (job, instance, peer) raftwire_snapshot_inflight_transfers{direction="send"} > 0
-            unless max_over_time(raftwire_member_lag_entries[2m]) < 0.9 * max_over_time(raftwire_member_lag_entries[10m])
+            unless on (job, instance, peer) (
+              (
+                raftwire_snapshot_inflight_transfers{direction="send"} > 0
+                or max_over_time(raftwire_member_lag_entries[2m]) < 0.9 * max_over_time(raftwire_member_lag_entries[10m])
+                or raftwire_member_lag_entries >= 2^32
+              )
+              unless on (job, instance, peer) count_over_time((raftwire_member_lag_entries > 10000)[1h:1m]) >= 45
+            )
           ) or (
-            10000 < raftwire_node_follower_lag_entries < 2^32
+            raftwire_node_follower_lag_entries > 10000
             unless on (job, instance) raftwire_member_local
-            unless on (job, instance) raftwire_snapshot_inflight_transfers{direction="send"} > 0
-            unless max_over_time(raftwire_node_follower_lag_entries[2m]) < 0.9 * max_over_time(raftwire_node_follower_lag_entries[10m])
+            unless on (job, instance) (
+              (
+                raftwire_snapshot_inflight_transfers{direction="send"} > 0
+                or max_over_time(raftwire_node_follower_lag_entries[2m]) < 0.9 * max_over_time(raftwire_node_follower_lag_entries[10m])
+                or raftwire_node_follower_lag_entries >= 2^32
+              )
+              unless on (job, instance) count_over_time((raftwire_node_follower_lag_entries > 10000)[1h:1m]) >= 45
+            )
           )
         for: 10m
         labels:

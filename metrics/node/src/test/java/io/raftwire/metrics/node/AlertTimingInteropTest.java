@@ -45,14 +45,23 @@ class AlertTimingInteropTest {
   private static final String FIRING = "ALERTS{alertstate='firing'}";
   private static final String ACTIVE = "raftwire_peer_active{peer=\"2\"}";
   private static final String LAG = "raftwire_member_lag_entries{peer=\"2\"}";
+  private static final String HOST_LAG = "raftwire_node_follower_lag_entries";
+  private static final String AT_RISK = "raftwire_host_at_risk_groups";
+  private static final String HAS_LEADER = "etcd_server_has_leader";
   private static final String UNREADY = "raftwire_node_unready_time_seconds";
   private static final String DROPS = "raftwire_dropped_messages_total{reason=\"full\"}";
   private static final String APPENDS = "raftwire_node_events_total{event=\"append_dropped\"}";
   private static final String PROBES = "raftwire_probe_failures_total";
   private static final String SNAPSHOTS =
       "raftwire_snapshot_failures_total{peer=\"2\",reason=\"broken\"}";
+  private static final String TRANSFERS = "raftwire_snapshot_duration_seconds_count{peer=\"2\"}";
+  private static final String SENDING =
+      "raftwire_snapshot_inflight_transfers{peer=\"2\",direction=\"send\"}";
+  private static final String RECEIVING =
+      "raftwire_snapshot_inflight_transfers{direction=\"receive\"}";
 
   private final History history = new History(ofMinutes(45), 5, SAMPLINGS);
+  private final History longHistory = new History(ofMinutes(80), 5, SAMPLINGS);
   private final Set<String> alerts = new HashSet<>();
 
   @TempDir private Path directory;
@@ -85,11 +94,11 @@ class AlertTimingInteropTest {
     fault("GroupsWithoutLeader", "raftwire_host_leaderless_time_seconds", age(START, FAULT_END));
     fault("GroupsFailed", "raftwire_host_failed_groups", during(0, 1));
     fault("GroupsStopped", "raftwire_host_stopped_groups", during(0, 1));
-    fault("GroupsAtRisk", "raftwire_host_at_risk_groups", during(0, 1));
+    fault("GroupsAtRisk", AT_RISK, during(0, 1));
     fault("MoveBlocked", "raftwire_host_moves_blocked", during(0, 1));
     fault("NotReady", UNREADY, age(START, FAULT_END));
-    self("NotReady", t -> 1);
-    fault("NotReady", "etcd_server_has_leader", during(1, 0));
+    self(history, "NotReady", t -> 1);
+    fault("NotReady", HAS_LEADER, during(1, 0));
     fault("FollowerLagging", LAG, during(0, 20_000));
     fault("LogLarge", "raftwire_node_log_size_bytes", during(1, 200));
     fault("LogLarge", "raftwire_node_log_limit_bytes", t -> 100);
@@ -114,12 +123,71 @@ class AlertTimingInteropTest {
 
   @Test
   void aLearnerThatIsNeverPromotedIsReported() throws Exception {
-    self("job", t -> 0);
+    self(history, "job", t -> 0);
     history
         .series("job", UNREADY, t -> t)
-        .series("job", "etcd_server_has_leader", t -> 1)
+        .series("job", HAS_LEADER, t -> 1)
         .expect(FIRING, 1)
         .checkWithAlerts(directory);
+  }
+
+  @Test
+  void anOutageOfAnHourKeepsFiringAlthoughItLooksLikeAPlannedChange() throws Exception {
+    IntToDoubleFunction unready = age(START, Integer.MAX_VALUE);
+    IntToDoubleFunction growing = from(START, t -> 50_000 + 20 * t);
+    IntToDoubleFunction atRisk = t -> t < START ? 0 : 5;
+
+    self(longHistory, "voter-in-a-snapshot-loop", t -> 1);
+    for (String job : List.of("voter-in-a-snapshot-loop", "host-in-a-snapshot-loop")) {
+      outage(job, "NotReady").series(job, UNREADY, unready).series(job, RECEIVING, every(3, 2));
+    }
+    outage("its-leader", "FollowerLagging")
+        .series("its-leader", LAG, growing)
+        .series("its-leader", SENDING, every(3, 2));
+    outage("other-snapshots", "FollowerLagging")
+        .series("other-snapshots", HOST_LAG, growing)
+        .series("other-snapshots", SENDING, every(9, 1));
+    outage("never-catches-up", "FollowerLagging")
+        .series("never-catches-up", LAG, from(START, t -> 50_000 + 100 * (t % 480)));
+    outage("dead-after-a-force", "FollowerLagging")
+        .series("dead-after-a-force", LAG, from(START, t -> 1e11));
+    outage("crash-loop", "PeerInactive", "GroupsAtRisk")
+        .series("crash-loop", AT_RISK, atRisk)
+        .series("crash-loop", ACTIVE, t -> 1 - every(3, 2).applyAsDouble(t));
+    outage("slow-crash-loop", "PeerInactive", "GroupsAtRisk")
+        .series("slow-crash-loop", AT_RISK, atRisk)
+        .series("slow-crash-loop", ACTIVE, t -> 1 - every(9, 2).applyAsDouble(t));
+    outage("rare-success", "SnapshotsFailing")
+        .series("rare-success", SNAPSHOTS, t -> Math.floorDiv(Math.max(0, t - START), 60))
+        .series("rare-success", TRANSFERS, t -> Math.floorDiv(t, 14 * 60));
+
+    // Only the other members' view distinguishes a learner that is cut off from a removed member.
+    for (String job : List.of("learner", "removed")) {
+      self(longHistory, job, t -> 0);
+      longHistory
+          .series(job, UNREADY, unready)
+          .series(job, HAS_LEADER, t -> t < START ? 1 : 0)
+          .series(job, ACTIVE, t -> t < START ? 1 : 0)
+          .seriesOfAnother(job, HAS_LEADER, t -> 1)
+          .seriesOfAnother(
+              job,
+              "raftwire_member_local{peer=\"1\"}",
+              t -> job.equals("learner") || t < START ? 0 : ABSENT);
+    }
+    outage("learner", "NotReady");
+    longHistory
+        .series("remaining", ACTIVE, t -> t < START ? 1 : t < START + 50 ? 0 : ABSENT)
+        .expectNone("count_over_time(ALERTS{alertstate='firing',job=~'removed|remaining'}[2h])")
+        .checkWithAlerts(directory);
+  }
+
+  /** Expects alerts at every evaluation once the outage has lasted for an hour. */
+  private History outage(String job, String... names) {
+    for (String name : names) {
+      String firing = "ALERTS{alertstate='firing',alertname='Raftwire%s',job='%s'}[930s]";
+      longHistory.expect("count_over_time(" + firing.formatted(name, job) + ")", 16);
+    }
+    return longHistory;
   }
 
   @Test
@@ -151,8 +219,7 @@ class AlertTimingInteropTest {
         .series(job, ACTIVE, t -> within(t, START, end) ? 0 : 1)
         .series(job, "raftwire_inbound_stalled", t -> within(t, START, end) ? 1 : 0)
         .series(job, "raftwire_host_stopped_groups", t -> within(t, START, end) ? 1 : 0)
-        .series(
-            job, "raftwire_snapshot_duration_seconds_count{peer=\"2\"}", t -> t < end + 60 ? 0 : 1)
+        .series(job, TRANSFERS, t -> t < end + 60 ? 0 : 1)
         .series(
             job,
             LAG,
@@ -162,8 +229,7 @@ class AlertTimingInteropTest {
   /** Ten hosts restart without a pause between them. */
   private void rollingRestartOfHosts() {
     String job = "hosts";
-    history.series(
-        job, "raftwire_host_at_risk_groups", t -> within(t, START, START + 10 * RESTART) ? 5 : 0);
+    history.series(job, AT_RISK, t -> within(t, START, START + 10 * RESTART) ? 5 : 0);
     for (int host = 0; host < 10; host++) {
       int stop = START + host * RESTART;
       history.series(
@@ -178,19 +244,13 @@ class AlertTimingInteropTest {
     int promoted = received + 12 * 60;
     IntToDoubleFunction transfer = t -> within(t, START + 5, received) ? 1 : 0;
     IntToDoubleFunction catchingUp = t -> Math.max(0, 1000 * (promoted - t));
-    self("joiner", t -> t < received + 60 ? ABSENT : t < promoted ? 0 : 1);
+    self(history, "joiner", t -> t < received + 60 ? ABSENT : t < promoted ? 0 : 1);
     history
         .series("joiner", UNREADY, from(START, age(START, promoted)))
-        .series("joiner", "etcd_server_has_leader", from(START, t -> t < START + 5 ? 0 : 1))
-        .series(
-            "joiner",
-            "raftwire_snapshot_inflight_transfers{direction=\"receive\"}",
-            from(START, transfer))
+        .series("joiner", HAS_LEADER, from(START, t -> t < START + 5 ? 0 : 1))
+        .series("joiner", RECEIVING, from(START, transfer))
         .series("by-snapshot", ACTIVE, from(START, t -> t < START + RESTART ? 0 : 1))
-        .series(
-            "by-snapshot",
-            "raftwire_snapshot_inflight_transfers{peer=\"2\",direction=\"send\"}",
-            from(START, transfer))
+        .series("by-snapshot", SENDING, from(START, transfer))
         .series(
             "by-snapshot",
             LAG,
@@ -198,7 +258,7 @@ class AlertTimingInteropTest {
         // The function increase would extrapolate this failure, so soon after the first sample.
         .series("by-snapshot", SNAPSHOTS, from(START, t -> t < START + 60 ? 0 : 1))
         .series("by-log", LAG, from(START, catchingUp))
-        .series("of-a-host", "raftwire_node_follower_lag_entries", from(START, catchingUp))
+        .series("of-a-host", HOST_LAG, from(START, catchingUp))
         .series(
             "of-a-host",
             "raftwire_snapshot_failures_total{reason=\"busy\"}",
@@ -217,10 +277,10 @@ class AlertTimingInteropTest {
           t -> t < removed + 600 ? counts(START, removed).applyAsDouble(t) : ABSENT);
     }
     // The process of the removed member keeps running.
-    self("removed", t -> t < START ? 1 : 0);
+    self(history, "removed", t -> t < START ? 1 : 0);
     history
         .series("removed", ACTIVE, t -> t < START ? 1 : 0)
-        .series("removed", "etcd_server_has_leader", t -> t < START ? 1 : 0)
+        .series("removed", HAS_LEADER, t -> t < START ? 1 : 0)
         .series("removed", UNREADY, age(START, Integer.MAX_VALUE));
   }
 
@@ -230,7 +290,7 @@ class AlertTimingInteropTest {
   }
 
   /** Adds the member's view of itself. */
-  private void self(String job, IntToDoubleFunction votes) {
+  private static void self(History history, String job, IntToDoubleFunction votes) {
     history
         .series(
             job,
@@ -246,6 +306,11 @@ class AlertTimingInteropTest {
   /** Returns a counter that grows by one a second between two times. */
   private static IntToDoubleFunction counts(int start, int end) {
     return t -> Math.clamp(t, start, end) - start;
+  }
+
+  /** Returns a gauge that is 1 for some minutes of every period, from the start on. */
+  private static IntToDoubleFunction every(int period, int minutes) {
+    return t -> t >= START && (t - START) / 60 % period < minutes ? 1 : 0;
   }
 
   private static IntToDoubleFunction age(int start, int end) {

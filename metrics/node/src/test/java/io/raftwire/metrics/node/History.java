@@ -60,8 +60,17 @@ final class History {
    * Adds a series, such as {@code name} or {@code name{peer="2"}}, with its value by the second.
    */
   History series(String job, String series, IntToDoubleFunction value) {
+    return series(job, "", series, value);
+  }
+
+  /** Adds a series of a second member of the same cluster. */
+  History seriesOfAnother(String job, String series, IntToDoubleFunction value) {
+    return series(job, "another-", series, value);
+  }
+
+  private History series(String job, String prefix, String series, IntToDoubleFunction value) {
     for (Sampling sampling : samplings) {
-      String target = "{job=\"%s\",instance=\"%s\"".formatted(job, sampling.instance());
+      String target = "{job=\"%s\",instance=\"%s\"".formatted(job, prefix + sampling.instance());
       String name =
           series.contains("{") ? series.replace("{", target + ",") : series + target + "}";
       input.add(Map.of("series", name, "values", values(sampling, value)));
