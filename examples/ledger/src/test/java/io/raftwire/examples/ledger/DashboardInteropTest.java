@@ -67,7 +67,7 @@ class DashboardInteropTest {
           "Disconnects by reason",
           "Streams closed by reason",
           "Send and receive failures",
-          "Drops by class and reason",
+          "Drops by reason",
           "Dropped bytes");
 
   private final HttpClient client = HttpClient.newHttpClient();
@@ -150,6 +150,8 @@ class DashboardInteropTest {
 
   /** The failure panels of a healthy cluster show zero rather than "No data". */
   private static void awaitTraffic(Dashboard dashboard, ThrowingRunnable request) {
+    // A panel of events shows each for one step, and those of a fault must be seen together.
+    dashboard.select("__interval", "1m");
     // First the open panels alone.
     eventually(request, () -> assertThat(dashboard.panelsWithoutData()).isEmpty());
     dashboard.expandAllExcept(Dashboard.DRIVER, Dashboard.GROUPS, Dashboard.CLIENT_PORT);
