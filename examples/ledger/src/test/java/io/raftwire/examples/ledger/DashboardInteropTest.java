@@ -152,6 +152,8 @@ class DashboardInteropTest {
   private static void awaitTraffic(Dashboard dashboard, ThrowingRunnable request) {
     // A panel of events shows each for one step, and those of a fault must be seen together.
     dashboard.select("__interval", "1m");
+    // The commit rate is absent while its window has the founding.
+    dashboard.select("__rate_interval", "20s");
     // First the open panels alone.
     eventually(request, () -> assertThat(dashboard.panelsWithoutData()).isEmpty());
     dashboard.expandAllExcept(Dashboard.DRIVER, Dashboard.GROUPS, Dashboard.CLIENT_PORT);
