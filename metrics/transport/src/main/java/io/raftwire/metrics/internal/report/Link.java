@@ -41,6 +41,8 @@ public final class Link {
   private static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   // More than the framing and the keepalives of an idle link between two checks.
   static final long MIN_LOAD_BYTES = 4096;
+  // A busy machine also delays probes, so they only blame a load that could fill a queue.
+  private static final long MIN_PROBED_LOAD_BYTES = 64 << 10;
   // After a pause of a process, its peers send it a single burst.
   private static final int SATURATED_CHECKS = 3;
   // Long enough for a dashboard to get a later report of each member.
@@ -244,10 +246,12 @@ public final class Link {
         announce(up ? null : phase() == Phase.STOPPED ? "stopped" : "cut");
       }
       // The heartbeats of an idle link also wait, during a pause of either process.
-      boolean loaded = queued + sent - checkedSent >= MIN_LOAD_BYTES;
+      long load = queued + sent - checkedSent;
       checkedSent = sent;
-      boolean delayed = delaysProbes || isWithin(longWaitAt, RECENT_NANOS);
-      congestedChecks = up && loaded && delayed && isSettled() ? congestedChecks + 1 : 0;
+      boolean delayed =
+          (load >= MIN_LOAD_BYTES && isWithin(longWaitAt, RECENT_NANOS))
+              || (load >= MIN_PROBED_LOAD_BYTES && delaysProbes);
+      congestedChecks = up && delayed && isSettled() ? congestedChecks + 1 : 0;
       if (congestedChecks > 0) {
         events.accept(new TimelineEvent(TimelineEvent.Kind.SATURATION, "saturated", peer, 0));
       }

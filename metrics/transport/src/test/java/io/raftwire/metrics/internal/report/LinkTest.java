@@ -77,10 +77,22 @@ class LinkTest {
     connect();
     link.probed(Duration.ofMillis(1));
     for (int probe = 0; probe < 100; probe++) {
-      link.transferred(PeerChannel.MESSAGE, Direction.SEND, 10_000);
+      link.transferred(PeerChannel.MESSAGE, Direction.SEND, 100_000);
       link.probed(Duration.ofMillis(150));
       assertThat(stateAfter(1)).isEqualTo(probe >= 2 && probe < 49 ? "saturated" : "connected");
     }
+  }
+
+  @Test
+  void theSlowProbesOfABusyMachineDoNotSaturateALightLoad() {
+    connect();
+    link.probed(Duration.ofMillis(1));
+    for (int probe = 0; probe < 12; probe++) {
+      link.transferred(PeerChannel.MSGAPP, Direction.SEND, 10_000);
+      link.probed(Duration.ofMillis(400));
+      assertThat(stateAfter(1)).isEqualTo("connected");
+    }
+    assertThat(events).isEmpty();
   }
 
   @Test
