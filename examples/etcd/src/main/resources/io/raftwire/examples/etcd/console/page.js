@@ -9,12 +9,17 @@ import {showKeys} from './keys.js';
 /** The latest response of page/status. It has `cut` only if the member allows faults. */
 let status = {names: {}};
 let revisions = [];
+/**
+ * Includes removed members, which the timeline and the totals still show.
+ * @type {Record<string, string>}
+ */
+const names = {};
 
 const isCut = id => status.cut?.includes(id);
 
 const redraw = start({
   title: 'etcd',
-  nameOf: id => status.names[id] || undefined,
+  nameOf: id => names[id] || undefined,
   decorateLink(row, id) {
     if (!status.cut || !(id in status.names)) return;
     let button = row.querySelector('button');
@@ -54,6 +59,7 @@ async function load() {
     const changed =
       JSON.stringify([status.names, status.cut]) !== JSON.stringify([json.names, json.cut]);
     status = json;
+    Object.assign(names, status.names);
     revisions = [...revisions, status.revision].slice(-60);
     showKeys(status, revisions[0]);
     if (changed) redraw();
