@@ -86,10 +86,20 @@ record ClusterState(Map<String, JsonNode> reports) {
       return drops(other, own) ? "cut" : "one-way";
     }
     String state = combine(own, other);
-    boolean isBroken = !state.equals("unknown") && !FLOWING.contains(state);
+    if (state.equals("unknown") || FLOWING.contains(state)) {
+      return state;
+    } else if (expects(from, own) || expects(to, other)) {
+      return "connecting";
+    } else if (state.equals("blocked") && (isStopping(from) || isStopping(to))) {
+      // A host that stops closes its streams one by one.
+      return "stopped";
+    }
     // While a member returns, the reports of two ends may be from different moments.
-    boolean isEarly = !state.equals("cut") && (returns(from) || returns(to));
-    return isBroken && (isEarly || expects(from, own) || expects(to, other)) ? "connecting" : state;
+    return !state.equals("cut") && (returns(from) || returns(to)) ? "connecting" : state;
+  }
+
+  private boolean isStopping(String id) {
+    return is(report(id), "conditionName", "STOPPING");
   }
 
   private boolean returns(String id) {

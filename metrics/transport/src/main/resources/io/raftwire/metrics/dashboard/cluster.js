@@ -373,6 +373,9 @@ export class Cluster {
     const expects = (id, link) =>
       link ? link.phase : ![undefined, 'READY'].includes(conditionIn(this.report(id)));
     if (expects(from, own) || expects(to, other)) return 'connecting';
+    // A host that stops closes its streams one by one.
+    const isStopping = id => conditionIn(this.report(id)) === 'STOPPING';
+    if (state === 'blocked' && [from, to].some(isStopping)) return 'stopped';
     // While a member returns, the reports of two ends may be from different moments.
     if (state !== 'cut' && [from, to].some(id => this.#returns(id))) return 'connecting';
     return [from, to].some(id => this.#hasJustLost(id)) ? 'unknown' : state;
