@@ -3,6 +3,7 @@
 
 import {deepEqual, equal, match} from 'node:assert/strict';
 import {test} from 'node:test';
+import {steadyEvents} from '../../main/resources/io/raftwire/metrics/dashboard/timeline.js';
 import {Fixture} from './fixture.js';
 
 const states = ({cluster}) =>
@@ -167,4 +168,15 @@ test('a driver that has terminated while its transport runs on is a problem', ()
   const fixture = started();
   fixture.reports[2].condition = 'stopped';
   deepEqual(fixture.run(8), ['warn: Member 2 has stopped', 'bad: Member 2 has stopped']);
+});
+
+test("the timeline stays as it is while the page's member does not respond", () => {
+  const fixture = started();
+  const events = steadyEvents();
+  const texts = () => events(fixture.view()).map(({text}) => text);
+  fixture.setLink(1, 3, 'cut');
+  fixture.run(8);
+  deepEqual(texts(), ['The link between 1 and 3 was cut']);
+  fixture.cluster.update([]);
+  deepEqual(texts(), ['The link between 1 and 3 was cut']);
 });

@@ -6,7 +6,7 @@ import {make, rows, set} from './dom.js';
 import {bytes, clock, count, plural} from './format.js';
 import {matrix} from './matrix.js';
 import {card, chart, grid, note, only, section, table} from './parts.js';
-import {events} from './timeline.js';
+import {steadyEvents} from './timeline.js';
 import {recorded} from './traffic.js';
 
 export function clusterSection() {
@@ -130,6 +130,7 @@ export function clusterSection() {
 }
 
 function timeline() {
+  const events = steadyEvents();
   const transfers = make('ul', {id: 'snapshots'});
   const list = make('ol', {
     id: 'timeline',

@@ -39,6 +39,19 @@ export function events(view) {
 }
 
 /**
+ * Returns a function like `events` that keeps its last result while this member's reports are
+ * missing, because the same events would be read differently without them.
+ */
+export function steadyEvents() {
+  let last;
+  return view => {
+    const isReported = view.isLive && view.cluster.report(view.cluster.local);
+    if (isReported) last = events(view);
+    return last ?? events(view);
+  };
+}
+
+/**
  * TimelineEvent.java describes the events. Several members may report the same election or
  * snapshot, which is listed once.
  */
