@@ -180,3 +180,25 @@ test("the timeline stays as it is while the page's member does not respond", () 
   fixture.cluster.update([]);
   deepEqual(texts(), ['The link between 1 and 3 was cut']);
 });
+
+for (const peers of [['2'], ['2', '3']]) {
+  test(`the page of a removed member that runs on, once ${peers} have closed their streams`, () => {
+    const fixture = started();
+    const own = Object.assign(fixture.reports[1], {condition: 'awaiting promotion'});
+    delete own.gauges['member.voter/1'];
+    for (const peer of peers) {
+      Object.assign(own.links[peer], {state: 'cut', phase: 'STOPPED'});
+      fixture.event(1, 'stopped', peer);
+    }
+    deepEqual(fixture.run(3), ['warn: Member 1 was removed']);
+    deepEqual(fixture.timeline(), []);
+  });
+}
+
+test('a joiner whose peer stops was not removed', () => {
+  const fixture = new Fixture({size: 4});
+  fixture.reports[1].condition = 'awaiting promotion';
+  delete fixture.reports[1].gauges['member.voter/1'];
+  fixture.stop(3);
+  match(fixture.run(3).join(), /^warn: Member 3 has stopped[^:]*$/);
+});

@@ -212,8 +212,21 @@ export class Cluster {
 
   /** Returns whether this member is shutting down, so that it no longer sees the others. */
   isStopping() {
+    const says = ['STOPPING', 'STOPPED'].includes(this.condition(this.local));
+    return (says && !this.isFaulty(this.local)) || this.isRemoved();
+  }
+
+  /** Returns whether this member has left the members. One that joins is an outsider too. */
+  isRemoved() {
+    if (!this.isOutsider()) return false;
+    const links = Object.values(this.report(this.local).links);
+    const wasMember = old =>
+      conditionIn(old) === 'READY' &&
+      membersIn(old).includes(this.local) &&
+      links.some(({since}) => since <= old.time);
     return (
-      ['STOPPING', 'STOPPED'].includes(this.condition(this.local)) && !this.isFaulty(this.local)
+      this.#recent.get(this.local).some(wasMember) ||
+      (links.length > 0 && links.every(({phase}) => phase === 'STOPPED'))
     );
   }
 

@@ -29,7 +29,12 @@ const RETURNS = ['restored', 'restarted'];
  * @typedef {Event & {until: number, end?: Event}} Outage a loss of a peer, with the return if any
  * @typedef {{name: string, time: number, member?: string, ends?: string[]}} Change
  * @typedef {{from: number, until: number}} Period
- * @typedef {{ids: string[], acquaintance(id: string, peer: string): Period | undefined}} Cluster
+ *
+ * @typedef {object} Cluster
+ * @property {string} local
+ * @property {string[]} ids
+ * @property {() => boolean} isRemoved
+ * @property {(id: string, peer: string) => Period | undefined} acquaintance
  */
 
 /**
@@ -40,7 +45,11 @@ const RETURNS = ['restored', 'restarted'];
  * @returns {Change[]}
  */
 export function linkChanges(events, cluster) {
-  const all = outagesIn(events);
+  // The peers of a removed member run on without it.
+  const removed = cluster.isRemoved() ? cluster.local : undefined;
+  const all = outagesIn(events).filter(
+    ({reporter, until}) => reporter !== removed || until < Infinity,
+  );
   const open = new Set(all);
   /** @type {Change[]} */
   const changes = [];
