@@ -202,3 +202,30 @@ test('a joiner whose peer stops was not removed', () => {
   fixture.stop(3);
   match(fixture.run(3).join(), /^warn: Member 3 has stopped[^:]*$/);
 });
+
+for (const local of [1, 2]) {
+  test(`the timeline of ${local} dates a link that is cut during a restart`, () => {
+    const fixture = started({local});
+    const report = fixture.stop(3);
+    fixture.run(3);
+    fixture.start(report);
+    fixture.reports[1].links[3] = {state: 'connected', since: 0};
+    fixture.reports[3].links[1] = {state: 'connected', since: fixture.time};
+    fixture.event(1, 'restarted', 3);
+    const restart = ['Member 3 started again', 'Member 3 stopped'];
+    fixture.run(9);
+    deepEqual(fixture.timeline(), restart);
+
+    fixture.run(3);
+    const rows = steadyEvents()(fixture.view());
+    deepEqual(fixture.timeline(), ['The link between 2 and 3 was cut', ...restart]);
+    equal(rows[0].time, rows[1].time);
+    fixture.run(15);
+    fixture.expire();
+    fixture.run(8);
+    deepEqual(steadyEvents()(fixture.view()), rows);
+    fixture.setLink(2, 3, 'connected');
+    fixture.run(2);
+    equal(fixture.timeline()[0], 'The link between 2 and 3 was restored');
+  });
+}

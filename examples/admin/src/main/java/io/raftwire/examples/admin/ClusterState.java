@@ -23,6 +23,9 @@ record ClusterState(Map<String, JsonNode> reports) {
 
   static final Set<String> FLOWING = Set.of("connected", "saturated");
 
+  // Two running members connect within this time, even after a backoff on a busy machine.
+  private static final long CONNECT_MILLIS = 10_000;
+
   JsonNode report(String id) {
     return reports.getOrDefault(id, MissingNode.getInstance());
   }
@@ -30,6 +33,36 @@ record ClusterState(Map<String, JsonNode> reports) {
   /** Returns a member's own description of its link to a peer. */
   JsonNode end(String id, String peer) {
     return report(id).path("links").path(peer);
+  }
+
+  /** A member cannot see that an unreachable peer runs, so the other reports correct its phase. */
+  private String phase(String id, String peer) {
+    JsonNode end = end(id, peer);
+    String phase = end.path("phase").asText();
+    if (phase.isEmpty() || phase.equals("JOINING")) {
+      return phase;
+    } else if (age(end) >= CONNECT_MILLIS && hasRun(peer)) {
+      return "";
+    }
+    boolean isBack = streamsTo(peer).anyMatch(other -> other.has("age") && age(other) < age(end));
+    return isBack ? "CONNECTING" : phase;
+  }
+
+  /** Returns whether a member has run for long enough to connect to all its peers. */
+  private boolean hasRun(String id) {
+    return Stream.concat(report(id).path("links").valueStream(), streamsTo(id))
+        .anyMatch(end -> age(end) >= CONNECT_MILLIS);
+  }
+
+  private Stream<JsonNode> streamsTo(String id) {
+    return reports.keySet().stream()
+        .map(other -> end(other, id))
+        .filter(
+            end -> FLOWING.contains(end.path("state").asText()) && !is(end, "phase", "STOPPED"));
+  }
+
+  private static long age(JsonNode end) {
+    return end.path("age").asLong();
   }
 
   /** Nodes keep a removed member as a peer for some seconds, so that it learns of its removal. */
@@ -57,13 +90,13 @@ record ClusterState(Map<String, JsonNode> reports) {
     if (reports.containsKey(id)) {
       return "none";
     }
-    List<JsonNode> ends =
-        reports.keySet().stream().map(other -> end(other, id)).filter(JsonNode::isObject).toList();
+    List<String> peers =
+        reports.keySet().stream().filter(other -> end(other, id).isObject()).toList();
     List<String> phases =
-        ends.stream().filter(ClusterState::isCut).map(end -> end.path("phase").asText()).toList();
+        peers.stream().filter(peer -> isCut(end(peer, id))).map(peer -> phase(peer, id)).toList();
     if (phases.contains("STOPPED")) {
       return "stopped";
-    } else if (phases.size() < ends.size()) {
+    } else if (phases.size() < peers.size()) {
       return returns(id) && !phases.isEmpty() ? "connecting" : "unknown";
     } else if (phases.contains("JOINING") || !(phases.isEmpty() || phases.contains(""))) {
       return "connecting";
@@ -88,7 +121,7 @@ record ClusterState(Map<String, JsonNode> reports) {
     String state = combine(own, other);
     if (state.equals("unknown") || FLOWING.contains(state)) {
       return state;
-    } else if (expects(from, own) || expects(to, other)) {
+    } else if (expects(from, to) || expects(to, from)) {
       return "connecting";
     } else if (state.equals("blocked") && (isStopping(from) || isStopping(to))) {
       // A host that stops closes its streams one by one.
@@ -104,14 +137,13 @@ record ClusterState(Map<String, JsonNode> reports) {
 
   private boolean returns(String id) {
     return reports.keySet().stream()
-        .map(other -> end(other, id))
-        .anyMatch(end -> end.has("phase") && !isCut(end));
+        .anyMatch(other -> !phase(other, id).isEmpty() && !isCut(end(other, id)));
   }
 
   // A joining member learns of its peers as it catches up.
-  private boolean expects(String id, JsonNode end) {
-    return end.isObject()
-        ? end.has("phase")
+  private boolean expects(String id, String peer) {
+    return end(id, peer).isObject()
+        ? !phase(id, peer).isEmpty()
         : !report(id).path("condition").asText("ready").equals("ready");
   }
 

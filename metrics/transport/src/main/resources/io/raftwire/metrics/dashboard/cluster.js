@@ -19,6 +19,8 @@ const SATURATED_PAUSE_MILLIS = 5000;
 const SILENT_MILLIS = 3500;
 // An election or a restart of a group needs fewer reports than this.
 const LASTING_REPORTS = 5;
+// Two running members connect within this time, even after a backoff on a busy machine.
+export const CONNECT_MILLIS = 10_000;
 const MAX_CONDITION_CHARS = 80;
 const MAX_LINKS = 128;
 const MAX_EVENTS = 240;
@@ -324,10 +326,35 @@ export class Cluster {
     });
   }
 
+  /**
+   * Returns a member's description of its link to a peer. The member cannot see that an unreachable
+   * peer runs, so the other reports correct the phase.
+   */
+  #end(id, peer) {
+    const link = this.report(id)?.links[peer];
+    if (!link?.phase || link.phase === 'JOINING') return link;
+    if (link.age >= CONNECT_MILLIS && this.#hasRun(peer)) return {...link, phase: undefined};
+    const isBack = this.#streamsTo(peer).some(({age}) => age < link.age);
+    return isBack ? {...link, phase: 'CONNECTING'} : link;
+  }
+
+  /** Returns whether a member has run for long enough to connect to all its peers. */
+  #hasRun(id) {
+    return [...Object.values(this.report(id)?.links ?? {}), ...this.#streamsTo(id)].some(
+      ({age}) => age >= CONNECT_MILLIS,
+    );
+  }
+
+  #streamsTo(id) {
+    return this.reports
+      .map(({links}) => links[id])
+      .filter(link => FLOWING.includes(link?.state) && link.phase !== 'STOPPED');
+  }
+
   /** Returns 'stopped', 'connecting' or 'down' for a member without a report, if others know. */
   absence(id) {
     if (this.report(id)) return undefined;
-    const links = this.reports.map(report => report.links[id]).filter(Boolean);
+    const links = this.reports.map(report => this.#end(report.id, id)).filter(Boolean);
     const isCut = ({state}) => state === 'cut';
     const says = phase => links.some(link => isCut(link) && link.phase === phase);
     if (says('STOPPED')) return 'stopped';
@@ -359,7 +386,7 @@ export class Cluster {
   }
 
   #describe(from, to) {
-    const [own, other] = [this.report(from)?.links[to], this.report(to)?.links[from]];
+    const [own, other] = [this.#end(from, to), this.#end(to, from)];
     const state = this.#state(from, to, own, other);
     // A snapshot needs no streams.
     const carries =
@@ -396,7 +423,9 @@ export class Cluster {
 
   /** Returns whether a member has just connected to another. */
   #returns(id) {
-    return this.reports.some(({links}) => links[id]?.phase && links[id].state !== 'cut');
+    return this.reports
+      .map(report => this.#end(report.id, id))
+      .some(link => link?.phase && link.state !== 'cut');
   }
 
   /** Until the others have reported again, a member that has died would look like a cut link. */

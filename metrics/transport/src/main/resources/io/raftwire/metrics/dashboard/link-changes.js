@@ -4,7 +4,7 @@
 // A member that has lost a peer cannot tell why. A restart erases a member's events, so their lack
 // proves nothing either. The link is blamed only on evidence that the peer was running.
 
-import {compareIds} from './cluster.js';
+import {CONNECT_MILLIS, compareIds} from './cluster.js';
 
 // Within this time, the events of two members are taken for the same one.
 export const SIMULTANEOUS_MILLIS = 5000;
@@ -47,7 +47,7 @@ const RETURNS = ['restored', 'restarted'];
 export function linkChanges(events, cluster) {
   // The peers of a removed member run on without it.
   const removed = cluster.isRemoved() ? cluster.local : undefined;
-  const all = outagesIn(events).filter(
+  const all = outagesIn(withMissedRestarts(events, cluster)).filter(
     ({reporter, until}) => reporter !== removed || until < Infinity,
   );
   const open = new Set(all);
@@ -88,6 +88,37 @@ export function peerChanges(events, cluster) {
     last.set(peer, name);
     return {name, time, member: peer};
   });
+}
+
+/**
+ * Adds a cut where a member has missed the restart of a peer that another has seen. It replaces the
+ * cut that the member reports once it has given up waiting.
+ * @param {Event[]} events
+ * @param {Cluster} cluster
+ * @returns {Event[]}
+ */
+function withMissedRestarts(events, cluster) {
+  const outages = outagesIn(events);
+  /** @type {(one: Event, other: Event) => boolean} */
+  const isSameLink = (one, other) => one.reporter === other.reporter && one.peer === other.peer;
+  /** @param {Event} start */
+  const lasts = start =>
+    !outages.some(
+      one =>
+        isSameLink(one, start) && one.time > start.time && one.time - start.time < CONNECT_MILLIS,
+    );
+  const restarts = events.filter(one => one.name === 'restarted' && lasts(one));
+  let result = events;
+  for (const stop of outages.filter(({name}) => name === 'stopped')) {
+    const known = cluster.acquaintance(stop.reporter, stop.peer);
+    const start = restarts.find(({peer, time}) => peer === stop.peer && time > stop.time);
+    if (!start || !known || known.from > stop.time) continue;
+    if (Math.min(stop.until, known.until) - start.time < CONNECT_MILLIS) continue;
+    result = result
+      .filter(one => !(one.name === 'cut' && one.time === stop.until && isSameLink(one, stop)))
+      .concat({...stop, name: 'cut', time: start.time});
+  }
+  return result.toSorted((a, b) => a.time - b.time);
 }
 
 /**

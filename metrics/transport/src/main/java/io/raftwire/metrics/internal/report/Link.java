@@ -85,6 +85,8 @@ public final class Link {
   private int congestedChecks;
   private Phase phase = Phase.CONNECTING;
   private long phaseEnd;
+  // When the phase began or a stream opened.
+  private long changedAt;
   private @Nullable Long firstStreamAt;
   // The event that has announced the current outage.
   private @Nullable String outage;
@@ -98,7 +100,8 @@ public final class Link {
     this.events = events;
     this.nanoTime = nanoTime;
     this.partitioned = partitioned;
-    this.phaseEnd = nanoTime.getAsLong() + GRACE_NANOS;
+    this.changedAt = nanoTime.getAsLong();
+    this.phaseEnd = changedAt + GRACE_NANOS;
   }
 
   /** See {@link PeerRecorder#transferred}. */
@@ -139,6 +142,7 @@ public final class Link {
 
   /** Notes that a stream has opened. Its receiver has dialled it. */
   public synchronized void streamOpened(Direction direction) {
+    changedAt = nanoTime.getAsLong();
     if (direction == Direction.SEND) {
       acceptedStreams++;
     } else {
@@ -169,7 +173,8 @@ public final class Link {
 
   private void enter(Phase next, long nanos) {
     phase = next;
-    phaseEnd = nanoTime.getAsLong() + nanos;
+    changedAt = nanoTime.getAsLong();
+    phaseEnd = changedAt + nanos;
   }
 
   private @Nullable Phase phase() {
@@ -293,6 +298,7 @@ public final class Link {
     Map<String, Object> json =
         new TreeMap<>(Map.of("state", state(), "sent", sent, "received", received, "saved", saved));
     json.put("dropped", dropped);
+    json.put("age", TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - changedAt));
     Optional.ofNullable(phase()).ifPresent(now -> json.put("phase", now));
     if (firstStreamAt != null) {
       json.put("since", TimeUnit.NANOSECONDS.toMillis(firstStreamAt));

@@ -40,7 +40,7 @@ import reactor.core.publisher.Mono;
  *  "gauges": {"member.lag/2": 5.0, "node.disk.free": 1.0E10},
  *  "links": {"2": {"urls": "http://b:2380", "state": "connected", "rtt": 0.0004,
  *                  "sent": 9000, "received": 4000, "saved": 0,
- *                  "since": 2100, "phase": "CONNECTING", "thin": false,
+ *                  "since": 2100, "phase": "CONNECTING", "age": 900, "thin": false,
  *                  "send.append": 7000, "receive.proposal": 3000,
  *                  "send.wire.msgapp": 7200, "dropped": 0,
  *                  "dropsSent": false, "dropsReceived": false}},
@@ -60,9 +60,9 @@ import reactor.core.publisher.Mono;
  *
  * <p>The {@code condition} is a phrase to be shown, and a reader decides by its enum's name. A link
  * has the time {@code since} which this process has had streams of the peer, and a {@code phase}
- * while a lack of streams is no fault. It is {@code thin} if a message from the peer needs seconds
- * to arrive. Older members report none of those, and their pages refuse a report with a new value
- * of {@code state}.
+ * while a lack of streams is no fault. Its {@code age} is the time since a phase began or a stream
+ * opened. It is {@code thin} if a message from the peer needs seconds to arrive. Older members
+ * report none of those, and their pages refuse a report with a new value of {@code state}.
  *
  * <p>A host also names its {@code cluster}, because clusters of hosts may share the transport's id.
  * Its {@code stopped} and {@code atRisk} have the {@code count} and the {@code first} ids of such

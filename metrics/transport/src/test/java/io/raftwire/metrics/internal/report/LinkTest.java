@@ -161,6 +161,17 @@ class LinkTest {
   }
 
   @Test
+  void theAgeStartsOverWithAPhaseOrAStream() {
+    connect();
+    disconnect(Reason.CLOSED_BY_PEER);
+    stateAfter(12);
+    assertThat(link.describe()).containsEntry("age", 12_000L);
+    link.streamOpened(Direction.RECEIVE);
+    stateAfter(1);
+    assertThat(link.describe()).containsEntry("age", 1000L);
+  }
+
+  @Test
   void aRemovalIsNoCut() {
     connect();
     disconnect(Reason.LOCAL);
