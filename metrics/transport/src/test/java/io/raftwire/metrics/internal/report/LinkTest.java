@@ -263,7 +263,7 @@ class LinkTest {
     assertThat(phaseAfter(1)).isEqualTo("null");
   }
 
-  // The writer of a stream cannot tell a crash from an orderly stop.
+  // The writer of a stream cannot distinguish a crash from an orderly stop.
   private void disconnect(Reason reason) {
     link.streamClosed(Direction.RECEIVE, reason);
     link.streamClosed(Direction.SEND, Reason.CLOSED_BY_PEER);
