@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -126,12 +127,16 @@ class MeterLifetimeTest {
     Thread.sleep(1_500);
     assertThat(sum(registry, SENT, "peer", "2")).isEqualTo(push.sentBytes);
 
+    Set<String> removers = ConcurrentHashMap.newKeySet();
+    both.config().onMeterRemoved(meter -> removers.add(Thread.currentThread().getName()));
     eventually(
         () -> {
           clock.addSeconds(60);
           assertThat(ofTwo(push)).isEmpty();
           assertThat(ofTwo(registry)).isEmpty();
         });
+    // Otherwise, a thread of a stopped transport would remain until then.
+    assertThat(removers).isNotEmpty().noneMatch(thread -> thread.startsWith("raftwire-"));
   }
 
   @Test

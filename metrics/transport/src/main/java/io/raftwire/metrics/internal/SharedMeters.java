@@ -11,7 +11,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
-import io.raftwire.internal.TransportThreads;
 import io.raftwire.metrics.docs.DocumentedMeter;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.WeakHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
@@ -28,6 +28,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * A recorder's access to the reference-counted meters of a registry. Two recorders share a meter if
@@ -38,9 +40,11 @@ import reactor.core.publisher.Sinks;
  */
 public final class SharedMeters {
 
-  // Longer than the step of a push registry and the interval of a scrape, neither of which is
-  // known.
+  // Longer than a push registry's step and a scrape's interval, which are both unknown here.
   private static final Duration RETENTION = Duration.ofMinutes(10);
+
+  // A timer of ours would keep its thread for that long after the transport has stopped.
+  private static final Scheduler TIMER = Schedulers.fromExecutorService(ForkJoinPool.commonPool());
 
   // The values are weak too, because a gauge's supplier may refer to the registry.
   private static final Map<MeterRegistry, WeakReference<Map<Meter.Id, Shared>>> BY_REGISTRY =
@@ -148,7 +152,7 @@ public final class SharedMeters {
   void releaseLater(List<Shared> retired) {
     Clock clock = registry.config().clock();
     long start = clock.monotonicTime();
-    Flux.interval(Duration.ofSeconds(1), TransportThreads.TIMER)
+    Flux.interval(Duration.ofSeconds(1), TIMER)
         .takeUntil(tick -> clock.monotonicTime() - start >= RETENTION.toNanos())
         .takeUntilOther(closed.asMono())
         .doOnTerminate(() -> retired.forEach(this::release))

@@ -123,6 +123,7 @@ public final class MemberMeters implements AutoCloseable {
   @Override
   public void close() {
     process.close();
+    transport.close();
     for (Meter meter : List.copyOf(registry.getMeters())) {
       registry.remove(meter);
     }
