@@ -66,6 +66,7 @@ export class Member {
     if (this.peers.size === 1 || this.#samples.length <= STEP_SAMPLES) return;
     this.peers.delete(peer);
     this.#removedAt.set(peer, this.#time);
+    // The page names a peer as removed by the bytes of its streams.
     this.#carry(SENT, peer, 'message', 'overhead', 10);
   }
 

@@ -13,6 +13,8 @@ const SILENT_SECONDS = 3;
 // The last two colors of dashboard.css, which are grey.
 const NON_PEER_COLORS = {unknown: 9, clients: 8, [REMOVED]: 9};
 const LABELS = {...NON_PEERS, [REMOVED]: 'former peers'};
+// Only a peer has streams and probes.
+const PEER_CHANNELS = {channel: channel => ['msgapp', 'message', 'probe'].includes(channel)};
 const ACTIVE = 'raftwire.peer.active';
 
 /** Adds the colors of new members to the settings. Without live data, the present is unknown. */
@@ -44,8 +46,7 @@ export function viewOf(data, cluster, settings, extension, isLive = true) {
     const {peer} = filter;
     if (NON_PEERS[peer]) return 'not a peer';
     const active = meters.last(ACTIVE, filter);
-    // A removed peer has no gauges. The sender of a joining member's snapshot has a queue.
-    if (active === null) return meters.last(QUEUED, filter) === null ? 'removed' : 'not added yet';
+    if (active === null) return wasPeer(filter) ? 'removed' : 'not added yet';
     if (!isLive) return 'unknown';
     // Only a leader and its followers must respond to each other. A follower ignores a candidate
     // while it has a leader.
@@ -61,6 +62,19 @@ export function viewOf(data, cluster, settings, extension, isLive = true) {
     // A peer that was just added or removed may be in the sample, but not in the report.
     if (!own.links[peer] && !active) return 'unknown';
     return cluster.fault(peer) ?? (silent ? 'silent' : 'connected');
+  }
+
+  function wasPeer(filter) {
+    // A removed peer has no gauges. The sender of a joining member's snapshot has a queue.
+    if (meters.last(QUEUED, filter) !== null) return false;
+    return (
+      meters.find(ACTIVE, filter).length > 0 ||
+      [SENT, RECEIVED].some(
+        wire =>
+          meters.find(wire, filter).some(one => one.gone) ||
+          meters.last(wire, {...filter, ...PEER_CHANNELS}) > 0,
+      )
+    );
   }
 
   // Also the links that have left the registry, since the totals include them.
