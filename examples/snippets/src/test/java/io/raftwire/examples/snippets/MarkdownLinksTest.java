@@ -39,7 +39,7 @@ class MarkdownLinksTest {
 
   @Test
   void everyAlertNamesItsRunbook() throws IOException {
-    String guide = "core/node/OPERATIONS.md";
+    String guide = "core/docs/alerts.md";
     Set<String> anchors = anchors(ROOT.resolve(guide));
     Path rules = ROOT.resolve("metrics/transport/src/main/resources/META-INF/raftwire/alerts.yml");
     assertThat(List.of(Files.readString(rules).split("- alert: ", -1)).stream().skip(1))

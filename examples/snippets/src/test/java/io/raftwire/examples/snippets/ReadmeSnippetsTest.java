@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compiles every {@code java} block of every README.md, and of the references and runbooks.
+ * Compiles every {@code java} block of every document.
  *
  * <p>A block that starts with an annotation, a modifier or a type declaration holds the members of
  * a class; any other block holds statements. It can use the fields of {@link Fixture}, the {@link
@@ -86,6 +87,10 @@ class ReadmeSnippetsTest {
   private static final Pattern MEMBERS =
       Pattern.compile("\\s*(//.*\\s*)*(@|(public|private|static|class|interface|record|enum) )");
 
+  /** The blocks of these pages need Spring, or build on each other. Their own tests run them. */
+  private static final Set<String> TESTED_ELSEWHERE =
+      Set.of("core/docs/compose.md", "core/docs/spring.md", "core/docs/spring-operations.md");
+
   @TempDir private Path dir;
 
   @Test
@@ -94,7 +99,7 @@ class ReadmeSnippetsTest {
 
     assertThat(snippets)
         .extracting(Snippet::getName)
-        .contains("README.md", "metrics/transport/README.md");
+        .contains("README.md", "core/docs/monitoring.md");
     assertThat(errors(snippets)).isEmpty();
     assertThat(InternalApiUses.in(snippets)).isEmpty();
   }
@@ -142,14 +147,11 @@ class ReadmeSnippetsTest {
 
   private static List<Snippet> snippets(Path root) throws IOException {
     List<Snippet> snippets = new ArrayList<>();
-    for (Path readme : readmes(root)) {
+    for (Path readme : Documents.below(root)) {
       String text = Files.readString(readme);
       String name = root.relativize(readme).toString().replace('\\', '/');
-      if (name.equals("examples/spring-boot-starter/README.md")) {
-        continue; // Its blocks are whole files that need Spring, and its ReadmeTest compiles them.
-      }
-      if (name.equals("core/raft/README.md")) {
-        continue; // ComposingGuideTest runs its blocks, which build on each other.
+      if (TESTED_ELSEWHERE.contains(name)) {
+        continue;
       }
       for (Matcher block = BLOCK.matcher(text); block.find(); ) {
         String code = block.group(2).replaceAll("(?m)^ *…$", "");
@@ -169,14 +171,6 @@ class ReadmeSnippetsTest {
       }
     }
     return snippets;
-  }
-
-  private static List<Path> readmes(Path directory) throws IOException {
-    return Documents.below(directory).stream()
-        .filter(
-            file ->
-                Stream.of("README.md", "REFERENCE.md", "OPERATIONS.md").anyMatch(file::endsWith))
-        .toList();
   }
 
   private List<String> errors(List<Snippet> snippets) throws IOException {
