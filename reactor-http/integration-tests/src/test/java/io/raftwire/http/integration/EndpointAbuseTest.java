@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftwire.PeerChannel;
 import io.raftwire.http.internal.server.Endpoint;
 import io.raftwire.http.testkit.Sample;
+import io.raftwire.internal.LogLimiter;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -93,6 +94,7 @@ class EndpointAbuseTest {
     endpoint = abused;
     assertThat(Endpoint.at(path())).isEqualTo(endpoint);
     int logged = log().size();
+    long began = System.nanoTime();
     assertThat(exchange(head("Origin: http://site.test\r\nContent-Length: 0"), new byte[0]))
         .startsWith("HTTP/1.1 400")
         .contains("Origin: present")
@@ -113,9 +115,11 @@ class EndpointAbuseTest {
     } finally {
       closeAll();
     }
-    // The abuses have made about 500 connections.
+    // The abuses have made about 500 connections. The log's limit starts anew with each interval,
+    // and even a short run can touch two of them.
+    int intervals = 2 + (int) ((System.nanoTime() - began) / LogLimiter.INTERVAL.toNanos());
     assertThat(log().stream().skip(logged))
-        .hasSizeLessThan(70)
+        .hasSizeLessThan(70 * intervals)
         .noneMatch(line -> line.contains("ERROR") || line.startsWith("\tat "));
   }
 
