@@ -63,9 +63,9 @@ class WebTest {
       assertThat(watch.headers().firstValue("Content-Type").orElseThrow())
           .startsWith("text/event-stream");
       Iterator<String> events = watch.body().filter(line -> !line.isEmpty()).iterator();
-      assertThat(events.next()).isEqualTo("data:0");
+      assertThat(events.next()).matches("data: ?0");
       assertResponse(context, "/add?id=a&amount=5", 200, "5");
-      assertThat(events.next()).isEqualTo("data:5");
+      assertThat(events.next()).matches("data: ?5");
 
       context.stop();
       assertThatThrownBy(events::hasNext).isInstanceOf(UncheckedIOException.class);
