@@ -209,9 +209,8 @@
       </dependency>
       <dependency>
         <groupId>io.raftwire</groupId>
-        <artifactId>raftwire-client</artifactId>
+        <artifactId>raftwire-testkit</artifactId>
         <version>${project.version}</version>
-        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>io.raftwire</groupId>

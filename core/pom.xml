@@ -18,6 +18,7 @@
     <module>raft</module>
     <module>storage</module>
     <module>client</module>
+    <module>testkit</module>
     <module>json</module>
     <module>node</module>
     <module>admin</module>

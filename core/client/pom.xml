@@ -28,28 +28,6 @@
     </dependency>
   </dependencies>
 
-  <build>
-    <plugins>
-      <!-- The tests of other modules use the package io.raftwire.testkit. It is here because this is
-           the lowest module that has all that it needs. -->
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>test-jar</goal>
-            </goals>
-            <configuration>
-              <includes>
-                <include>io/raftwire/testkit/**</include>
-              </includes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
-
   <profiles>
     <profile>
       <id>mutation</id>

@@ -45,8 +45,7 @@
 
     <dependency>
       <groupId>io.raftwire</groupId>
-      <artifactId>raftwire-client</artifactId>
-      <type>test-jar</type>
+      <artifactId>raftwire-testkit</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
