@@ -14,7 +14,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -35,7 +35,7 @@ public final class Ports {
   private static final int MAX_RESERVED = 500;
 
   private static final FileChannel LOCKS = openLocks();
-  private static final Map<Integer, FileLock> RESERVED = new LinkedHashMap<>();
+  private static final SequencedMap<Integer, FileLock> RESERVED = new LinkedHashMap<>();
 
   private Ports() {}
 
@@ -65,7 +65,7 @@ public final class Ports {
     }
     RESERVED.put(port, lock);
     if (RESERVED.size() > MAX_RESERVED) {
-      RESERVED.remove(RESERVED.keySet().iterator().next()).release();
+      RESERVED.pollFirstEntry().getValue().release();
     }
     return true;
   }
