@@ -949,7 +949,8 @@
       <properties>
         <test.excluded.extended>none</test.excluded.extended>
         <test.timeoutSeconds>10800</test.timeoutSeconds>
-        <test.errorProne>${test.errorProne.plugin}</test.errorProne>
+        <!-- These checks are younger than some tests. CI applies them to the new ones. -->
+        <test.errorProne>${test.errorProne.plugin} -Xep:AvoidValueSetter:OFF -Xep:ExposedPrivateType:OFF -Xep:JUnitMethodInvoked:OFF -Xep:JavaUtilDate:OFF -Xep:StringConcatToTextBlock:OFF</test.errorProne>
       </properties>
     </profile>
     <!-- Etcd's own end-to-end tests, against ours. They take half an hour, and want a quiet machine. -->
