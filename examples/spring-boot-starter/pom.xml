@@ -163,6 +163,20 @@
 
   <profiles>
     <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <!-- The class path. On the module path, this automatic module does not find Reactor. -->
+              <legacyMode>true</legacyMode>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <id>newest</id>
       <properties>
         <spring-boot.version>4.2.1</spring-boot.version>
