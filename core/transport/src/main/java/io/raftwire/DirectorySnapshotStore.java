@@ -36,7 +36,8 @@ import reactor.core.scheduler.Scheduler;
  * index as 16 hex digits. The body is written to a temporary file, fsynced and atomically renamed,
  * so a file with that name is always complete and a failed transfer leaves no file. All I/O runs on
  * Raftwire's own worker threads. A body fails if it would use the reserve of free space on the
- * volume.
+ * volume. While a file grows, another thread fsyncs every 8 to 32 MiB of it, so that a log on the
+ * same disk never waits for the fsync of the whole file.
  *
  * <p>The store also holds the member's own snapshots; see {@link #create}. Those have a checksum,
  * which is a part of the file's name on every member. A received body that does not match it fails.

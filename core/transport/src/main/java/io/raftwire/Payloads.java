@@ -21,6 +21,9 @@ import io.raftwire.raftpb.SnapshotMetadata;
  * inspects, merges or replaces it. {@link Message#getFrom} names its sender. Both members must run
  * Raftwire's transport: a payload for an etcd member is dropped and logged, and a snapshot with a
  * payload fails. All methods may be called from any thread.
+ *
+ * <p>Payloads are one-way messages. An engine that is built on requests and responses must match
+ * those itself.
  */
 public final class Payloads {
 

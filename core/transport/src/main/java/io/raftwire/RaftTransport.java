@@ -36,7 +36,11 @@ import reactor.core.publisher.Mono;
  * the transport, and not within {@link #stop} or {@link #removePeer}. After about 2 ms on an event
  * loop, or in one call of {@code subscribe} or {@code request}, the transport continues on a
  * worker. The current call is not interrupted, nor is an operator that works off its prefetched
- * items.
+ * items. The transport uses none of Reactor's shared schedulers.
+ *
+ * <p>The sender accounts for each message that a publisher emits: the message is sent, counted as
+ * dropped, or passed to {@code doOnDiscard}. A newer MsgHeartbeat replaces one that is still
+ * queued.
  */
 public interface RaftTransport {
 
@@ -78,7 +82,9 @@ public interface RaftTransport {
    * Returns the received messages, including forwarded proposals, in order for each stream. The
    * streams take turns, so a heartbeat waits for no backlog of appends. Without demand, connections
    * are not read and TCP back-pressures the senders; no message is lost and no connection is closed
-   * for that reason. A POST is acknowledged once its message has been emitted.
+   * for that reason. A POST is acknowledged once its message has been emitted. Up to 4,096 POSTs or
+   * 64 MiB of them wait for demand, and further ones fail. A POST that its sender abandons is
+   * removed.
    *
    * <p>This flux and {@code deliveries(Selection.ALL)} together allow one subscriber at a time; a
    * second one receives an {@link IllegalStateException}. After a cancellation, the next subscriber
@@ -254,8 +260,8 @@ public interface RaftTransport {
     /**
      * The forwarded proposals (MsgProp), for an engine that holds them back without a leader while
      * all other messages must flow. For as long as this flux has a subscriber, proposals are
-     * diverted to it, including those that are waiting already. Without demand they wait in a
-     * bounded queue; on overflow a proposal is dropped and reported, and never blocks its stream.
+     * diverted to it, including those that are waiting already. Without demand they wait in a queue
+     * for up to 4,096; on overflow a proposal is dropped and reported, and never blocks its stream.
      */
     PROPOSALS
   }

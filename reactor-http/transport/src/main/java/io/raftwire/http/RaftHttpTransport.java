@@ -80,6 +80,54 @@ import reactor.netty.http.server.HttpServerRoutes;
  *             .listenUrls(PeerUrls.of("http://127.0.0.1:2380"))
  *             .build());
  * }</pre>
+ *
+ * <p>{@link RaftHttpConfig} describes the limits of the peer port.
+ *
+ * <h2>Threads</h2>
+ *
+ * <p>The names of the threads begin with {@code raftwire-} and the member's id. The event loops
+ * {@code stream} run the streams, and the event loops {@code http} run requests. Each kind has half
+ * as many threads as there are processors. One thread, {@code link}, runs the timers for
+ * reconnecting and keeps the state of the links, also with {@code loopResources}.
+ *
+ * <h2>Callers that claim a member's id</h2>
+ *
+ * <p>Only a connected member's own process can replace its streams, and any other caller gets
+ * status 409. A restarted member is accepted once its former streams have closed or timed out. An
+ * etcd member is recognized only if it calls from the IP address at which it is dialled.
+ *
+ * <p>A caller that is not yet a peer announces its URL in {@code X-PeerURLs}, and could name a
+ * third party's URL instead. So requests to that URL are rate-limited until a member there accepts
+ * one, and the transport keeps at most 128 such callers. With mutual TLS, it dials that URL only if
+ * it is {@code https} or {@code unixs}, unless {@code allowUnauthenticated} is set.
+ *
+ * <h2>A blocked port</h2>
+ *
+ * <p>A stateless firewall may drop the packets to this member's port, while the connections that
+ * this member opens still work. The peers then give up their streams, but this member never sees
+ * them close. It learns of that from its probes within a few link timeouts, warns once, and sends
+ * over the pipeline until the port opens. A peer that merely reads slowly keeps its stream.
+ *
+ * <p>etcd does not report whether it reads its streams. So this member closes the streams to etcd
+ * once no probe from etcd has arrived for 10 s. The probes of another etcd member can hide the
+ * block. If a proxy drops etcd's probes, the streams to etcd are reopened once. A Raftwire peer of
+ * version 0.1.0 does not report it either, and the streams to it stay open.
+ *
+ * <h2>Tracing agents</h2>
+ *
+ * <p>The transport creates no span for a probe. An agent that instruments Reactor Netty creates a
+ * client span and a server span for each. To drop those, add this processor to the {@code traces}
+ * pipeline of the OpenTelemetry Collector:
+ *
+ * <pre>
+ * processors:
+ *   filter/raft-probes:
+ *     error_mode: ignore
+ *     traces:
+ *       span:
+ *         - IsMatch(attributes["url.full"], "/raft/probing$")
+ *         - attributes["url.path"] == "/raft/probing"
+ * </pre>
  */
 public final class RaftHttpTransport implements RaftTransport {
 
@@ -136,6 +184,9 @@ public final class RaftHttpTransport implements RaftTransport {
    * the name, {@code InetAddress} resolves it, and the JVM's cache applies. A connection that
    * carries single requests is renewed after 30 s, so those requests need DNS. A stream keeps its
    * connection.
+   *
+   * <p>On macOS, add {@code io.netty:netty-resolver-dns-native-macos} with the classifier of your
+   * processor, so that Netty uses the system's name servers.
    */
   public static RaftHttpTransport create(RaftHttpConfig config) {
     return new RaftHttpTransport(config, null);
@@ -152,7 +203,11 @@ public final class RaftHttpTransport implements RaftTransport {
    * protection of {@linkplain #addRoutes additional routes}.
    *
    * <p>The node sets {@code maxMessageBytes} to about the default, or to its {@code
-   * maxCommandBytes} + 2 MiB if that is more.
+   * maxCommandBytes} + 2 MiB if that is more. It also sets the {@code electionTimeout}.
+   *
+   * <p>Unless the customizer sets {@code listenUrls}, the node listens at its own URL. If that URL
+   * has a host name other than {@code localhost} and a port other than 0, the node listens on all
+   * addresses, because the name may resolve late or to another address. It then needs mutual TLS.
    *
    * @param customizer changes other settings, such as TLS or the listen URLs. It is called once by
    *     this method, for the settings of outgoing control requests, and once for each transport.
@@ -229,13 +284,17 @@ public final class RaftHttpTransport implements RaftTransport {
    * access log. A stream bypasses the server's compression; see {@link
    * RaftHttpConfig.Builder#compression}. {@linkplain #stop Stop} the transport before a graceful
    * shutdown of the server, which would otherwise wait for the peers' streams until its timeout.
-   * Before that, wait for the application's requests that need Raft.
+   * Before that, wait for the application's requests that need Raft. A Reactor Netty server shuts
+   * down gracefully only if it has a {@code channelGroup}. In Spring WebFlux, mount the routes with
+   * a {@code NettyRouteProvider} bean. A {@code @PreDestroy} method runs too late to stop the
+   * transport.
    *
    * <p>On such a server the transport still enforces timeouts on bodies and streams, and verifies
    * the client's certificate and socket address as {@link RaftHttpConfig#tls} requires, so the
    * server must request client certificates, as {@link PeerTls#serverContext} does. Without mutual
    * TLS, a request gets 401 unless it has arrived at a loopback address or a socket file, or {@link
-   * RaftHttpConfig.Builder#allowUnauthenticated} is set.
+   * RaftHttpConfig.Builder#allowUnauthenticated} is set. A reverse proxy on the same machine also
+   * arrives at a loopback address, so it must not pass {@code /raft} and {@code /raftwire}.
    *
    * <p>The transport's limits and meters begin when a request is routed to it, and end with the
    * response. So the following is left to the server:

@@ -16,7 +16,49 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import reactor.netty.resources.LoopResources;
 
-/** The configuration of a transport. Immutable and thread-safe. */
+/**
+ * The configuration of a transport. Immutable and thread-safe.
+ *
+ * <h2>Limits of the peer port</h2>
+ *
+ * <p>The body of a request has these limits. The port refuses a longer one as soon as its length is
+ * announced, and an announced length allocates no memory.
+ *
+ * <ul>
+ *   <li>A Raft message or a forwarded request: {@link #maxMessageBytes}.
+ *   <li>A snapshot's message: {@link #maxMessageBytes}, but at most 64 MiB. The snapshot's body is
+ *       streamed, and has no limit.
+ *   <li>A control request, each element of its response, and a request to an application's route: 1
+ *       MiB.
+ *   <li>The request for a stream, a probe or a report: 4 KiB, which are not read.
+ * </ul>
+ *
+ * <p>Messages, snapshots, forwarded requests and streams must carry the cluster id. The other
+ * requests only have to pass the TLS checks. A message has at most 262,144 entries, and a request
+ * at most 100 header fields. Malformed input gets status 400. So does any request with an {@code
+ * Origin} header, so that a web page cannot post to the port, even after DNS rebinding. Error
+ * responses contain no local paths.
+ *
+ * <p>Request bodies, incomplete frames and unread responses share a memory budget. It is an eighth
+ * of the heap, but at least three times the sum of {@link #maxMessageBytes} and 2 MiB. Unknown
+ * clients and responses together may use only a third of it, except for the responses to a known
+ * host's forwarded requests. Beyond the budget, a request gets status 503. A stream, or a response
+ * whose status has been sent, is closed instead. The first 8 KiB of a connection do not count, so
+ * heartbeats, votes and requests to join always pass.
+ *
+ * <p>No transfer has a total timeout. A buffered request above 8 KiB gets status 408 if less than 1
+ * KiB of it arrives per {@link #linkTimeout}. The port closes a connection on which more than 32
+ * KiB of pipelined requests wait (8 KiB at a client port), or whose pipelined requests exceed the
+ * budget. It also closes one whose client floods it with TLS key updates or renegotiations.
+ *
+ * <p>A transport receives four snapshots at once, and a host as many as its {@code
+ * maxConcurrentSnapshots}. A further transfer aborts one that delivers less than 1 KiB per link
+ * timeout, and takes its place. A member's transfer also takes the place of one from an unknown
+ * sender.
+ *
+ * <p>A recurring warning is logged once per 30 s, with a count. At most 50 lines per 30 s report
+ * that streams and peers come and go. Further lines have the level DEBUG.
+ */
 public final class RaftHttpConfig {
 
   /**
@@ -253,6 +295,11 @@ public final class RaftHttpConfig {
      * <p>Together with mutual {@link #tls}, it allows {@code http} URLs beside {@code https} ones,
      * so that a running cluster can move to TLS member by member. An {@code https} port still
      * requires certificates.
+     *
+     * <p>Without mutual TLS, nothing authenticates a member, and every response reveals the cluster
+     * id. A client can post messages in any member's name, and take the place of a member or host
+     * that is not connected. It can reuse a stream's token that it has read on the network, and
+     * delay unknown hosts by using up the limits for unknown callers.
      */
     public Builder allowUnauthenticated(boolean allow) {
       this.allowUnauthenticated = allow;
@@ -274,7 +321,8 @@ public final class RaftHttpConfig {
     /**
      * Sets the event loops, which the caller disposes after the transport has stopped. Default: the
      * transport creates its own, with separate loops for streams and for requests, so that no
-     * request delays a heartbeat.
+     * request delays a heartbeat. A single node then runs Raft on the one event loop of its
+     * streams.
      */
     public Builder loopResources(LoopResources loopResources) {
       this.loopResources = Objects.requireNonNull(loopResources, "loopResources");
@@ -306,6 +354,10 @@ public final class RaftHttpConfig {
      * The {@link RaftHttpConfig#stallTimeout} is 1.5 times this value, but at least 500 ms and at
      * most the link timeout. Members may use different values. Default: none, and the link timeout
      * applies.
+     *
+     * <p>A stream from etcd keeps the link timeout. Neither a pause of the reading process nor its
+     * back-pressure counts as silence. Behind a proxy, the response to a stream's request must
+     * arrive within the stall timeout, or a second dial keeps replacing the stream.
      *
      * @throws IllegalArgumentException if the timeout is not positive
      */
@@ -341,6 +393,9 @@ public final class RaftHttpConfig {
      * by default, and at most etcd's own limit of 512 MiB. The factories for a node or a host use
      * the size of its largest message instead.
      *
+     * <p>A Raftwire member announces its limit when it opens a stream. The sender then refuses a
+     * larger message with {@code TOO_LARGE} and logs both limits, and the stream stays open.
+     *
      * <p>Messages that are still arriving may occupy an eighth of the heap, or about three times
      * this size if that is more.
      */
@@ -352,7 +407,8 @@ public final class RaftHttpConfig {
     /**
      * Sets the capacity of the send queue (lane) of each channel of a peer, in bytes. Default: 64
      * MiB. A small queue drops bursts; a large one retains messages that Raft has already
-     * retransmitted. An empty lane accepts a message of any size.
+     * retransmitted. An empty lane accepts a message of any size. The lane of a stream also holds
+     * at most 4,096 messages, and a lane of the pipeline at most 64.
      */
     public Builder laneBytes(long bytes) {
       this.laneBytes = within("laneBytes", bytes, Long.MAX_VALUE);
@@ -380,11 +436,12 @@ public final class RaftHttpConfig {
      * Sets whether this member compresses the appends, forwarded proposals, bulk payloads and
      * snapshot bodies that it sends, with DEFLATE (RFC 1951). Every Raftwire member can read them,
      * so the setting may differ between members. An etcd member never receives compressed data. It
-     * pays where the link is slower than about 500 Mbit/s and the commands are text. Default:
-     * false.
+     * pays where the link is slower than about 500 Mbit/s and the commands are text. It costs CPU
+     * time, so leave it off for commands that are compressed or encrypted. Default: false.
      *
      * <p>Under TLS, the size of compressed data reveals how similar the commands are. Leave it off
-     * if an attacker can both submit commands and observe the link.
+     * if an attacker can both submit commands and observe the link. Every member reads compressed
+     * data, so a flood of it can exhaust the processors with a thousandth of the bytes.
      */
     public Builder compression(boolean compression) {
       this.compression = compression;

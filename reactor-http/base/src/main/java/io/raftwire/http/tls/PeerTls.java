@@ -50,7 +50,10 @@ import reactor.core.Disposable;
  * request, and while its exchange or watch at a client port runs.
  *
  * <p>With {@code io.netty:netty-tcnative-boringssl-static} on the class path, connections use
- * BoringSSL, which is faster than the JDK's TLS; see {@link #providerFor}.
+ * BoringSSL, which is faster than the JDK's TLS; see {@link #providerFor}. Raftwire does not bring
+ * that dependency, because every other user of Netty in the application would switch to it too. On
+ * Alpine Linux its library can crash the JVM, so select the JDK's TLS there with {@code
+ * -Dio.netty.handler.ssl.noOpenSsl=true}.
  */
 public final class PeerTls {
 
@@ -101,6 +104,22 @@ public final class PeerTls {
    * <p>Each line of the file is the output of {@code openssl rand -base64 32}. The first secret
    * identifies this process, and all of them are trusted, so a secret can be rotated. A started
    * transport reloads the file every second.
+   *
+   * <p>Any client of the port sees the secret's fingerprint, and can test guesses against the
+   * member's certificate. So a text or a pattern is refused as a secret. Never use the hash of a
+   * password either, which this method cannot recognize.
+   *
+   * <p>Each holder derives the same certificate authority from the secret, and issues itself a
+   * certificate for a new key. That certificate never expires, and names only the given hosts. The
+   * derivation is frozen, because members of different releases must agree on it:
+   *
+   * <ul>
+   *   <li>The authority's P-256 key is 48 bytes of HKDF-SHA256 (RFC 5869), without a salt and with
+   *       the info {@code raftwire peer ca p256 v1}, reduced as in FIPS 186-5, A.2.1.
+   *   <li>The fingerprint is 4 bytes of the same function with the info {@code raftwire peer ca
+   *       name v1}, in hexadecimal.
+   *   <li>The authority's name is {@code CN=Raftwire secret}, a space, and the fingerprint.
+   * </ul>
    *
    * @param file at most 4 KiB of UTF-8
    * @param hosts this member's names or addresses; needed only if an etcd dials it
@@ -157,6 +176,14 @@ public final class PeerTls {
   /**
    * Returns a builder for a configuration from PEM files, like etcd's {@code --peer-cert-file} and
    * {@code --peer-key-file}. The member presents the same certificate as a client and as a server.
+   *
+   * <p>Each file is PEM in UTF-8, or wholly DER. The content of a block decides what it is. Lines
+   * that begin with {@code #} are comments. If any other part of a file cannot be read, the whole
+   * file is refused.
+   *
+   * <p>Without a {@link Builder#trustedCa}, no client certificate is required, so the member cannot
+   * listen for other machines. The peer port reports the {@link #expiry} as a meter by itself. For
+   * a client port, bind a {@code CertificateExpiryMetrics}.
    *
    * @param certificate this member's certificate and those of intermediate CAs, in any order
    * @param key its unencrypted private key in PKCS#8, PKCS#1 or SEC1 format
@@ -413,6 +440,10 @@ public final class PeerTls {
    * Replaces the contexts that were passed to {@link #of}, for new connections. Open connections
    * stay, unless their client's certificate has expired. Those of a client port have a max age. May
    * be called from any thread.
+   *
+   * <p>To revoke a certificate, pass a new server context, because a resumed TLS session is not
+   * verified again. At a client port, the revocation then applies at the max age, as does the
+   * expiry of an optional certificate. Open streams of the peer port continue until a restart.
    *
    * @param server null only if this configuration has no server context, like that of a client
    * @param own the certificates that the new contexts present, as for {@link #of}

@@ -56,6 +56,17 @@ import reactor.util.context.Context;
  * <pre>{@code
  * RaftHost.builder(...).transport(HttpMultiplexTransport::create)
  * }</pre>
+ *
+ * <p>Each pair of hosts has four connections. The transport does not serve etcd's endpoints, so a
+ * group with Go members needs a {@link RaftHttpTransport} of its own. Each host has its own id, and
+ * a second process with the id of a connected host gets status 409. A host that passes the TLS
+ * checks is trusted for all groups.
+ *
+ * <p>The groups take turns by bytes. A small append can wait for one large message of another
+ * group, but heartbeats and votes have their own stream. There is no pipeline, so a link counts as
+ * down while a firewall blocks either host's port. A malformed frame closes its connection. An
+ * invalid message is dropped and counted, and its stream continues. In the meters, a peer is a
+ * host.
  */
 public final class HttpMultiplexTransport implements MultiplexTransport {
 
@@ -91,7 +102,8 @@ public final class HttpMultiplexTransport implements MultiplexTransport {
    * and limits.
    *
    * @param clusterId the same on all hosts that may connect to each other; unrelated to the cluster
-   *     ids of the groups
+   *     ids of the groups. The transport logs it, but it is not the id that the admin tool's {@code
+   *     status} shows and that a force needs.
    * @param customizer changes other settings, such as TLS or the listen URLs; called once for each
    *     transport. The snapshot store and {@code laneBytes} are not used. {@link
    *     MultiplexTransport.Factory#create} fails if it sets {@code maxMessageBytes} below what the
