@@ -12,6 +12,10 @@ import java.lang.reflect.Type;
  * <p>They store all fields of a class that are not static or transient, whatever their visibility,
  * and never the result of a getter. They respect Jackson's annotations. On the module path, open
  * the classes' packages to {@code io.raftwire.json} and {@code tools.jackson.databind}.
+ *
+ * <p>They call no setter for a field, so validate a command in its constructor or in the state
+ * machine. A sealed interface needs {@code @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)}.
+ * {@code core/docs/json.md#changing-a-class} says how a class may change between releases.
  */
 public final class Json {
 
@@ -49,6 +53,40 @@ public final class Json {
    * that its field would drop, and two spellings of one key. Decoding accepts those, so that an
    * entry of an earlier version of the class stays readable.
    *
+   * <p>A node calls {@code normalize} itself. If your own code puts a client's command into a log,
+   * propose the result of {@code codec.normalize(codec.decode(bytes), bytes)}.
+   *
+   * <p><b>Optional fields.</b> A field is optional if it is an {@code Optional}, or has {@link
+   * Since}, any {@code @Nullable} that is retained at run time, or {@code @JsonSetter(nulls =
+   * ...)}. In a class that is not a record, a missing field keeps its initial value, and is refused
+   * if that is null. A {@code List<@Nullable String>} permits null elements, and an {@code Object}
+   * may hold any JSON. Each member decodes a command by itself, so a default or a constructor must
+   * not use a clock or a random number.
+   *
+   * <p><b>Numbers.</b> A command is refused if one of its numbers would become another value, and
+   * the message names the field. Examples are 200 for a {@code byte}, 1.5 for an {@code int}, 1e40
+   * for a {@code float}, and 9007199254740993 for a {@code double}. A number with an exponent, or
+   * with a fraction other than zero, is rounded to the nearest {@code float} or {@code double},
+   * also in an {@code Object}. So use a {@code BigDecimal} for money. Two spellings of one key are,
+   * for example, 1 and 01.
+   *
+   * <p><b>Times.</b> Send a date, a time or a duration as ISO 8601 text. A {@code LocalDate}
+   * refuses a time, a {@code LocalTime} a date, and a {@code LocalDateTime} a zone. Prefer {@code
+   * java.time}, because a {@code Date} ignores the text after its pattern, and a {@code
+   * java.sql.Time} reads 25:00:00 as 01:00:00. These fields also accept a number:
+   *
+   * <ul>
+   *   <li>An {@code Instant} with {@code @JsonFormat(without =
+   *       READ_DATE_TIMESTAMPS_AS_NANOSECONDS)} reads whole milliseconds since 1970.
+   *   <li>An {@code Instant} with {@code @JsonFormat(shape = NUMBER)} reads seconds since 1970. It
+   *       is also stored as a number, so keep the annotation while the log has one.
+   *   <li>A {@code Duration} with {@code @JsonFormat(pattern = "SECONDS")} reads seconds. With
+   *       another pattern, such as {@code MINUTES}, it reads whole units.
+   * </ul>
+   *
+   * <p>A command must be UTF-8, with or without a byte order mark. A member's own commands are
+   * limited only by {@code maxCommandBytes}, and not by {@code maxRequestBytes}.
+   *
    * @param type a class, or a parameterized type without type variables
    * @param maxRequestBytes the {@linkplain Codec#maxRequestBytes max size} of a remote client's
    *     request, at least 1. With colliding hashes, the time to decode a set grows with its square.
@@ -72,6 +110,9 @@ public final class Json {
    * ignores unknown properties, and reads a missing one as null or zero. So a client and a member
    * may run different releases. A value may have 128 levels of nesting.
    *
+   * <p>An older release reads a new enum constant as its {@code @JsonEnumDefaultValue}, and fails
+   * without one. It also fails on a new subtype.
+   *
    * @param type a class, or a parameterized type without type variables
    */
   public static <T> Codec<T> result(Type type) {
@@ -92,6 +133,31 @@ public final class Json {
    * <p>Encoding decodes its own output and compares it with the state, field by field. If they
    * differ, it throws a {@code RaftwireException} that names the field. So it does for a mutable
    * object in two places, and for a map that would lose its access order.
+   *
+   * <p>A member whose snapshot fails keeps running, but cannot compact its log until the class or
+   * {@code apply} is changed. These states are refused:
+   *
+   * <ul>
+   *   <li>One mutable object is in two places, such as a list, an array or an object with a field
+   *       that is not final. Store its id in one of the places, or a copy.
+   *   <li>The state has a map and its {@code keySet()} or {@code values()}, or a collection other
+   *       than an {@code EnumSet} and an unmodifiable view of it. Write a method that returns the
+   *       view.
+   *   <li>A {@code LinkedHashMap} is in access order. Use insertion order, and let {@code apply}
+   *       remove a key and put it again.
+   *   <li>A collection has a comparator. Use {@code Comparable} elements.
+   *   <li>A queue is bounded. Enforce the limit in {@code apply}.
+   *   <li>A {@code TreeMap} is declared as a {@code Map}. Declare the field with the class itself.
+   *   <li>A map has a null key, which JSON cannot express.
+   * </ul>
+   *
+   * <p>Immutable values may be shared. A decoded collection is mutable, so let the constructor of a
+   * shared record copy it, for example with {@code List.copyOf}. The codec cannot see which
+   * collection a {@code subList}, a {@code headMap} or a view of an {@code EnumSet} belongs to, so
+   * store a copy of it.
+   *
+   * <p>A {@code HashMap} or a {@code HashSet} may iterate in another order after a restore. If
+   * {@code apply} iterates over a map or a set, use a linked or a sorted one.
    *
    * @param type a class, or a parameterized type without type variables
    * @throws io.raftwire.RaftwireException if JSON cannot restore the declared type of a field

@@ -23,6 +23,8 @@ import java.lang.annotation.Target;
  * has its default: what the class's initializer or the record's constructor gives it, or else zero,
  * false, an empty container or null. <b>While a field has its default, it is unused:</b> a command
  * or a state omits it, so older releases read them. Therefore the default must never change.
+ *
+ * <p>The field's type and nullability decide that default, so they must not change either.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

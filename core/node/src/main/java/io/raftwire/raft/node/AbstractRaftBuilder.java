@@ -104,7 +104,49 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
     return (B) this;
   }
 
-  /** Sets this member's or host's own directory, which is created if it is missing. */
+  /**
+   * Sets this member's or host's own directory, which is created if it is missing.
+   *
+   * <p>Never start a member from an older copy of its directory, because that is not reliably
+   * detected. Replace the member, or restore a backup.
+   *
+   * <p>The file system must meet these conditions:
+   *
+   * <ul>
+   *   <li>It supports fsync on directories. Otherwise the start fails with "cannot fsync". On
+   *       Windows, Java cannot fsync a directory, so a power loss may undo a recent rename.
+   *   <li>After a power loss, a file shows no bytes that were never written to it. ext4 with {@code
+   *       data=writeback} can show such bytes, and the start would refuse the log as damaged.
+   *   <li>If it is mounted with {@code noexec} or shared between machines, the member's own JVM
+   *       must not read {@code raft.lock}, as copying the directory would. That releases the lock,
+   *       so a process in another container or on another machine could open the directory.
+   * </ul>
+   *
+   * <p>The directory has these entries:
+   *
+   * <ul>
+   *   <li>{@code raft.identity} names the owner, and how far the log is known to reach, so that a
+   *       lost log is detected.
+   *   <li>{@code raft.lock} and {@code raft.<random>.lock} keep a second process out.
+   *   <li>{@code raft.ballast} holds space that the member frees if another process fills the
+   *       volume.
+   *   <li>{@code raft.backup} is a backup that founds a cluster at the next start, and is then
+   *       deleted. It is a symbolic link if the backup exceeds a quarter of the free space.
+   *   <li>{@code log/<number>.seg} is the write-ahead log of all groups, with each group's identity
+   *       and tombstone.
+   *   <li>{@code snapshots/<group>} has a group's snapshots. Its name has the suffix {@code .<n>}
+   *       after the group was removed here n times. In it, {@code <index>.partial} and {@code
+   *       .previous} only shorten a transfer, and may be deleted. The file {@code skips} lists the
+   *       command at which the state machine has failed, and those that an operator has skipped.
+   *   <li>{@code state} is the store of a {@link DurableStateMachine}. On a host, it has a
+   *       subdirectory for each replica.
+   *   <li>{@code removed-<n>} has the data of a member that its cluster has removed. Delete it when
+   *       you no longer need it.
+   *   <li>{@code ended/<group>-<cluster>-<member>} is a replica that a host has set aside. A force
+   *       has superseded it, or it was replaced in a group that has since lost its majority, or it
+   *       is a copy that the catalog has refused. Delete it when you no longer need it.
+   * </ul>
+   */
   public B directory(Path directory) {
     this.directory = Objects.requireNonNull(directory, "directory");
     return self();
@@ -168,6 +210,8 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
    * characters. A member with an empty directory founds or joins a cluster only with members of the
    * same name, and a directory that was used with another name is refused. Without names, an
    * outdated DNS record can lead an empty member into another deployment. Default: none.
+   *
+   * <p>The name also keeps two deployments of hosts apart whose given ids overlap.
    */
   public B clusterName(String name) {
     Objects.requireNonNull(name, "name");
@@ -181,6 +225,18 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
    * new kind of command, and let {@link Codec#applicationVersion} name it for those commands. If
    * the log has another version for this member, the member publishes this one with one entry, as
    * soon as there is a leader. A host does so in each group that it runs. Default 0.
+   *
+   * <p>A command waits until all members have published its version, including learners and stopped
+   * members. A member counts as 0 until it has published one, so start an added member soon. If
+   * many commands wait, further ones fail with {@code OVERLOADED}. A waiting command delays no
+   * others, except the later ones of its {@code proposeAll}. A query does not wait, so send a new
+   * kind of query only after all members have its version.
+   *
+   * <p>A handle sends the version that its own codec names, and other clients send a header. A
+   * replica refuses the request as invalid if its codec names a higher version than the client did.
+   * So a host of an older release never authorizes a request that it does not understand. But a
+   * replica of an older release cannot notice that a client has omitted the version. If a client
+   * may omit it, let the codec refuse whatever it does not know, such as unknown protobuf fields.
    */
   public B applicationVersion(int version) {
     this.applicationVersion = (int) atLeast(0, "applicationVersion", version);
@@ -191,6 +247,9 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
    * Sets the interval of the leader's heartbeats, at least 1 ms. Default: 100 ms for a node, and a
    * fifth of the election timeout for a host, where heartbeats are much of the cost of many awake
    * groups.
+   *
+   * <p>The members may have different values. A follower whose election timeout is too short for
+   * the leader's interval requests further heartbeats.
    */
   public B heartbeatInterval(Duration interval) {
     this.heartbeatInterval = checkDuration("heartbeatInterval", interval);
@@ -205,6 +264,11 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
    *
    * <p>At its first start with a shorter timeout, a member does not vote until the earlier timeout
    * has passed.
+   *
+   * <p>The members may have different values. The leader's lease is the shortest time for which a
+   * follower has promised not to vote.
+   *
+   * <p>Below 300 ms, replacing a stalled connection can take more than three election timeouts.
    */
   public B electionTimeout(Duration timeout) {
     this.electionTimeout = checkDuration("electionTimeout", timeout);
@@ -250,6 +314,16 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
    * refused while it would leave the other groups less than a quarter of the bytes for requests.
    * Default: an eighth of the maximum heap up to 192 MiB for a node, and a quarter up to 1 GiB for
    * a host.
+   *
+   * <p>A client or a host has one <i>session</i> in each group to which it proposes. The session
+   * stores the outcomes that a retry may need. Closing the client releases them. Otherwise the
+   * session expires ten minutes after its last command, by the replicated time.
+   *
+   * <p>When the memory for sessions runs short, those that have been idle for 15 s expire. A retry
+   * after a longer outage may then fail with {@code RESULT_UNAVAILABLE}. If the sessions in use
+   * still exceed the group's share, the group drops its oldest outcomes. It also drops the least
+   * recently used sessions of the principal that has the most sessions. A group always has capacity
+   * for 16 sessions and 256 outcomes. An early eviction logs a warning.
    */
   public B memoryBytes(long bytes) {
     this.memoryBytes = atLeast(4096, "memoryBytes", bytes);
@@ -283,6 +357,8 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
   /**
    * Sets how many entries before a snapshot stay in the log for slow followers. Except for up to
    * 256 of the oldest, they serve feeds too. Default 5,000.
+   *
+   * <p>Concurrent commands share an entry of up to 64 KiB.
    */
   public B snapshotCatchUpEntries(long entries) {
     this.snapshotCatchUpEntries = atLeast(0, "snapshotCatchUpEntries", entries);
@@ -326,6 +402,37 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
    * reclaimed: groups with many entries there take snapshots in turn, and what remains is
    * rewritten. The entries of stopped groups stay. If many groups write small commands, the log's
    * index takes about a tenth of the log's size.
+   *
+   * <p><b>The log never fills its volume.</b> The member refuses commands first, while reads and
+   * changes of members go on. A volume needs three times this size, twice the size of the
+   * snapshots, the store of a {@link DurableStateMachine}, and a reserve. The reserve is a tenth of
+   * the volume, but at most 256 MiB. The <i>available</i> space is the log's size plus the free
+   * space, less the reserve.
+   *
+   * <ul>
+   *   <li>If the log exceeds a third of the available space, a slow or dead follower holds no
+   *       entries back.
+   *   <li>If it exceeds half, the member is <i>short of space</i>. It logs a warning, is not ready,
+   *       and refuses commands with {@code OVERLOADED}. The other half remains for the next
+   *       snapshot. A member is also short of space if its snapshots keep failing, so that the
+   *       log's index outgrows its memory.
+   *   <li>If it exceeds about two thirds, the member also drops the commands that other members
+   *       have accepted, and so falls behind. If that leaves no quorum, a new leader commits
+   *       nothing, and serves no reads.
+   * </ul>
+   *
+   * <p>A leader that is short of space transfers the leadership, provided that a quorum of voters
+   * has space. Otherwise all members refuse commands. A command that a follower forwarded before it
+   * knew of the shortage may time out instead. {@code proposeAll} slows its producer instead of
+   * failing, and deadlines wait. Both continue within three election timeouts once there is space.
+   * The members of a foreign cluster do not report their space, so each refuses commands only for
+   * its own volume.
+   *
+   * <p>A member refuses to receive a snapshot that would use the reserve, and the leader retries
+   * with a backoff. But a snapshot that the member writes itself can fill the volume until its
+   * writer fails, and so can another process. A write to the log at that moment terminates the
+   * member. It loses nothing, and restarts on the full volume with the space of {@code
+   * raft.ballast}.
    */
   public B maxLogBytes(long bytes) {
     this.maxLogBytes = atLeast(4096, "maxLogBytes", bytes);

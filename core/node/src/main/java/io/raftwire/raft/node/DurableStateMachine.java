@@ -28,6 +28,31 @@ import org.jspecify.annotations.Nullable;
  * serves no feed up to the last of those commands, because it does not know which of them were
  * rejected.
  *
+ * <p>If snapshots keep failing, the node still compacts its log after each {@link #sync}.
+ *
+ * <h2>On RocksDB</h2>
+ *
+ * <p>The sample {@code RocksStore} in {@code examples/snippets} follows these rules:
+ *
+ * <ul>
+ *   <li>{@code apply} writes the position in the same {@code WriteBatch} as the change. It needs
+ *       neither an fsync nor RocksDB's write-ahead log, because the node's log has the command.
+ *   <li>{@code sync} flushes the memtable.
+ *   <li>{@code snapshot} takes a checkpoint, which consists of hard links.
+ *   <li>{@code restore} prepares the new database beside the old one, and switches with one rename.
+ *       So a crash leaves one of the two.
+ *   <li>{@code close} discards the memtable.
+ * </ul>
+ *
+ * <p>With several column families, call {@code setAtomicFlush(true)}, and flush them together.
+ * Otherwise a crash can keep the position and lose the change.
+ *
+ * <p>On a host, each replica has a database of its own. Give them one block cache and one {@code
+ * WriteBufferManager}, because {@code memoryBytes} does not cover RocksDB's memory.
+ *
+ * <p>The tables that two replicas write themselves always differ. So a replica's first snapshot
+ * transfer sends the whole database, and a later one skips only the tables of an earlier transfer.
+ *
  * @param <C> the command type
  * @param <R> the result type
  */

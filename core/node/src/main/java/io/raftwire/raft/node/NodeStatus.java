@@ -52,6 +52,11 @@ public record NodeStatus(
      * Its Raft thread has stood still for three election timeouts, and for at least two seconds. A
      * logger whose output is not read can cause that. The member counts as a follower without a
      * leader, and refuses requests, until the thread has run again for as long.
+     *
+     * <p>Another thread notices the stall, cancels the jobs of {@link RaftReplica#whileLeader}, and
+     * fails the replica's watches. Clients and the handles of a host continue on other members. A
+     * request that the replica has already accepted waits until the thread runs again. A host is
+     * not ready while any of its Raft threads is stalled.
      */
     STALLED("a Raft thread is stalled"),
     /** It has no contact with a leader that has a quorum, or it is not running. */
@@ -72,7 +77,12 @@ public record NodeStatus(
     LAGGING("lagging"),
     /** It is a learner that is meant to vote. */
     AWAITING_PROMOTION("awaiting promotion"),
-    /** It no longer votes, and its removal is not complete. Repeat the removal. */
+    /**
+     * It no longer votes, and its removal is not complete. Repeat the removal.
+     *
+     * <p>A voter first becomes a learner when it is removed. If the removal was interrupted there,
+     * you can also promote the member again, unless it is a host.
+     */
     LEAVING("being removed");
 
     private final String label;
@@ -87,7 +97,17 @@ public record NodeStatus(
     }
   }
 
-  /** Returns whether reads and writes through this member would succeed now. */
+  /**
+   * Returns whether reads and writes through this member would succeed now.
+   *
+   * <p>A member becomes ready when it applies the leader's commit index within one election
+   * timeout. It stops being ready within a few election timeouts after one of the other {@linkplain
+   * Condition conditions} arises. A quiescent replica stays ready while the hosts that its group
+   * relies on are live.
+   *
+   * <p>A learner that awaits its promotion is not ready. So a rolling replacement that waits for
+   * readiness keeps its quorum.
+   */
   public boolean ready() {
     return condition == Condition.READY;
   }

@@ -14,6 +14,29 @@ package io.raftwire.raft.node;
  *
  * <p>A state machine only needs {@link StateMachine.Context#position}. This class is for code that
  * also uses an index, as in {@code node.awaitApplied(Positions.entryIndex(position))}.
+ *
+ * <p>A state machine, a feed and the admin tool's {@code skip-command} use positions. The status,
+ * snapshots, {@code awaitApplied} and the meters use indexes.
+ *
+ * <h2>After a restore or a force</h2>
+ *
+ * <p>The new cluster skips at least 2^32 indexes, and a random number below 2^37 in addition. So
+ * its positions are greater than all those of the former cluster, including those of lost commands.
+ * That holds if the former cluster has added fewer than 2^32 entries since the surviving data. It
+ * also holds for a host's group, but not for a foreign cluster.
+ *
+ * <ul>
+ *   <li>The surviving commands keep their positions in the state. The new log starts after them, so
+ *       a feed fails with a {@code CompactedException} for each former position.
+ *   <li>Two clusters that are founded from the same data start at random indexes, and either may be
+ *       ahead. If each has a million entries, the chance that their positions overlap is about one
+ *       in 70,000.
+ *   <li>Positions stay below 2^53, and so are exact in JavaScript, for at least 60 successive
+ *       restores or forces.
+ *   <li>The first start of a forced member applies its whole log and takes a snapshot, which needs
+ *       time and disk space. If the state machine or the snapshot fails, that start fails, and the
+ *       next one continues the force. An operator can skip a failed command in between.
+ * </ul>
  */
 public final class Positions {
 

@@ -110,6 +110,10 @@ public interface RaftNode<C, R extends @Nullable Object, S extends StateMachine<
    * is full of younger ids, a new one fails with {@code OVERLOADED}. With a different command, it
    * fails with a {@link io.raftwire.raft.client.RequestIdReusedException}.
    *
+   * <p>A rejection is stored under the id too, so a rejected command needs a new id. If the members
+   * have different values of {@code retainedRequestIds}, the lowest one among the proposing members
+   * applies.
+   *
    * @param requestId unique in the cluster, such as a UUID; well-formed text of 1 to 256 bytes in
    *     UTF-8, or the proposal fails with an {@link InvalidRequestIdException}
    */
@@ -160,6 +164,25 @@ public interface RaftNode<C, R extends @Nullable Object, S extends StateMachine<
    * state and the request ids at one index, with every command that any member acknowledged before
    * the subscription. Any member that reaches a quorum can write one, in constant memory, while
    * commands continue. It takes a snapshot unless the latest one is recent enough.
+   *
+   * <p>Restore the file into the empty directory of one stopped initial member, with the admin tool
+   * or {@code RaftFiles.restore}. A damaged file is refused before the directory is created. At its
+   * next start, that member founds a new cluster, which the others join with empty directories.
+   *
+   * <ul>
+   *   <li>The restored member waits if it finds a living cluster or another backup at the initial
+   *       URLs. It then founds the cluster only once all other initial members run with empty
+   *       directories, because a silent cluster may still live.
+   *   <li>A restored member whose URL is not among the initial members never joins them, so a
+   *       rehearsal can run beside the live cluster. With given ids, it also needs another id,
+   *       unless its directory is a forced copy.
+   *   <li>The new cluster filters only the retries of the commands in the backup. It applies the
+   *       retry of a lost command as a new one.
+   * </ul>
+   *
+   * <p>A member that finds its snapshot damaged, in a backup or a transfer, logs a warning and
+   * takes a new one. If its store shares the damaged file through a hard link, the state itself is
+   * damaged, and the member terminates.
    *
    * @param file in an existing directory, preferably on another volume than the log. A tenth of
    *     that volume stays free, but no more than 256 MiB. The file appears, or replaces an existing

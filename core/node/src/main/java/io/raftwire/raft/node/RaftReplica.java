@@ -44,6 +44,13 @@ import reactor.core.publisher.Mono;
  *
  * <p><b>Errors.</b> Requests fail with a {@link RequestException}. An error after which this
  * replica may differ from the others stops the node; see {@link #onTermination}.
+ *
+ * <p>Each node has daemon threads of its own, which exit when it terminates. They are named {@code
+ * raftwire-POOL-ID}, where a member with a generated id uses its port as the ID. The pool {@code
+ * raft} runs the algorithm, {@code log} the write-ahead log, and {@code io} snapshot transfers and
+ * reads of uncached entries. A recorder, the builder's clock and the callbacks of a foreign cluster
+ * run on those three, and must not block. A single node runs the algorithm on its transport's event
+ * loop, unless the transport has the application's {@code loopResources}.
  */
 public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachine<C, R>> {
   /**
@@ -59,6 +66,35 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    * one attempt to found or join the cluster, and continues that in the background. Does not wait
    * for a leader or for absent initial members; requests do. Runs once, and a node cannot be
    * restarted.
+   *
+   * <p>The outcome depends on the directory, and on what the member finds at the initial members'
+   * URLs:
+   *
+   * <ul>
+   *   <li>If this directory and those of all initial members are empty, the member waits, and logs
+   *       the command that founds a cluster.
+   *   <li>If the directory is empty and a cluster runs there, the member joins it as a learner. It
+   *       is promoted once it has caught up and the leader can dial it. It joins any cluster that
+   *       it finds, unless the {@code clusterName} differs.
+   *   <li>If that cluster already has a member at this URL, the new member replaces it. For that,
+   *       the old one must have been silent for an election timeout, and the leader must find the
+   *       new one at the URL. While the cluster records several members at this URL, the new one
+   *       waits until they have moved or are removed.
+   *   <li>If the directory is empty and the initial members are absent or belong to two clusters,
+   *       the member waits, and logs the last response or error of each URL.
+   *   <li>If the directory has data, the member rejoins its cluster. If addresses have changed, it
+   *       looks for its peers at the initial URLs.
+   *   <li>If an operator has removed the member, it fails with a {@link MemberRemovedException},
+   *       and keeps its data.
+   *   <li>If a force has replaced the member's cluster by a new one, the member terminates, and
+   *       keeps its data. Move the directory away, and start with an empty one.
+   *   <li>If the data belongs to a member that was replaced, or was removed and admitted again, the
+   *       node moves it to {@code removed-<n>}, and joins as a new member.
+   * </ul>
+   *
+   * <p>The node checks its directory before it sends any Raft message. Members of two clusters
+   * never exchange entries, because each checks the cluster id first. Hosts connect by their ids
+   * and the {@code clusterName}, and check the cluster id of each message.
    *
    * @return fails with a {@link RaftwireException} that names the remedy if the directory is in
    *     use, is damaged, belongs to another member or cluster, or has lost data. Nothing is left
@@ -89,6 +125,32 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    * with the fatal error, such as a {@link MemberRemovedException}, a failed fsync, or an exception
    * from the state machine. That includes an error during the shutdown. It may not terminate if the
    * heap is full, so run the JVM with {@code -XX:+ExitOnOutOfMemoryError}.
+   *
+   * <p>These rules hold for every {@code Throwable} from the application's code. If the node
+   * terminates, its pending requests fail with that cause. On a host, only the affected group
+   * terminates.
+   *
+   * <ul>
+   *   <li>The node terminates if the state machine throws in {@code apply} (except for a
+   *       rejection), {@code nextDeadline}, {@code onDeadline}, {@code flush}, {@code restore},
+   *       {@code open}, {@code sync}, {@code close} or {@code onRaftEntry}. It also terminates if a
+   *       committed command cannot be decoded.
+   *   <li>An {@code Exception} from {@code snapshot} fails that snapshot, which is retried. An
+   *       {@code Error} from it terminates the node. Anything from a snapshot's writer only fails
+   *       that snapshot.
+   *   <li>A factory of a state machine or a transport fails that start.
+   *   <li>A query, the encoding of a command and the decoding of a stored result fail that request.
+   *   <li>A failure to encode a result is logged once. A retry of that request fails with {@code
+   *       RESULT_UNAVAILABLE}.
+   *   <li>A recorder that throws or returns null is logged once, and ignored.
+   *   <li>A subscriber or a job of {@link #whileLeader} loses its subscription. Its {@code
+   *       OutOfMemoryError} may terminate the node or the whole host.
+   *   <li>A {@code ProposalFormat}, a {@code MemberFormat} and {@code retainLogFrom} terminate the
+   *       node, unless the method documents the exception as a refusal.
+   *   <li>Any other error on the node's or host's threads terminates it.
+   * </ul>
+   *
+   * <p>The node clears an interrupt flag that the application's code leaves on its threads.
    */
   @CheckReturnValue
   Mono<Void> onTermination();
@@ -123,6 +185,32 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    * <p>A {@link ForeignNode} never sends a command twice. There, a retry only waits for the outcome
    * again, and fails with {@code LEADER_CHANGED} if the leader has changed and there is none.
    *
+   * <p>A command that would wait for more than half of the request timeout fails early with {@code
+   * OVERLOADED}. That happens if the pending requests exceed their share of {@code memoryBytes}, if
+   * the network or the state machine cannot keep up, or if the members are short of disk space.
+   *
+   * <p>A follower sends a command again only to a new leader, or after the leader has confirmed
+   * that it lacks the command. A busy leader holds forwarded commands. It drops them only if they
+   * exceed their share of its {@code memoryBytes}, or if it is short of disk space.
+   *
+   * <p>The result is lost if the caller dies. So to hand out work, lease each item with a
+   * {@linkplain StateMachine#nextDeadline deadline}, and let the worker acknowledge it.
+   *
+   * <p>In the following cases, a retry fails with {@code RESULT_UNAVAILABLE}, and the command is
+   * not applied again:
+   *
+   * <ul>
+   *   <li>A snapshot from the leader covers the command, and no longer has its outcome.
+   *   <li>32,768 later proposals of this member have also timed out with an unknown outcome.
+   *   <li>The stored results have exceeded their share of {@code memoryBytes}, or 16 MiB at a
+   *       snapshot.
+   *   <li>The group has dropped the {@linkplain AbstractRaftBuilder#memoryBytes session} of a
+   *       handle or a client, or this outcome in it.
+   *   <li>A {@link DurableStateMachine} has crashed.
+   *   <li>The result exceeds the whole memory budget of the client port, or of the host that serves
+   *       a forwarded request. The first attempt then fails in the same way.
+   * </ul>
+   *
    * @return the result, once the command has been applied on this member, exactly once. Fails with
    *     the state machine's {@link CommandRejectedException}; with a {@link
    *     CommandTooLargeException}; with an {@link IllegalArgumentException} if its codec fails; or
@@ -140,6 +228,9 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
   /**
    * Runs a query on the apply thread, between two commands, which wait for it. A read that is
    * cancelled before then does not run.
+   *
+   * <p>Queries and commands take turns on that thread, so queries cannot starve the commands.
+   * Excess queries fail with {@code OVERLOADED}.
    *
    * @param query must not change the state or return a mutable part of it. An exception fails this
    *     read only, and null completes it empty.
@@ -278,7 +369,11 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
   @CheckReturnValue
   Mono<SnapshotInfo> snapshot();
 
-  /** Returns the current status. */
+  /**
+   * Returns the current status.
+   *
+   * <p>This call sends no message, so {@code status().ready()} suits a readiness probe.
+   */
   NodeStatus status();
 
   /**

@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  * until it terminates. On a {@code RaftHost} that is any of several threads, one at a time, so the
  * state must not be bound to a thread.
  *
+ * <p>If a call hangs, the member logs its stack. The member's log grows until the call returns, or
+ * until the member is short of disk space. While {@link #restore} hangs, the replica refuses a
+ * further snapshot.
+ *
  * @param <C> the command type
  * @param <R> the result type
  */
@@ -59,6 +63,9 @@ public interface StateMachine<C, R extends @Nullable Object> extends Applied.Mir
    * <p>The leader appends an entry for this call, usually within a heartbeat interval after the
    * deadline. So a command can be applied between a deadline and this call. If a deadline is still
    * due afterwards, the leader appends another entry at once.
+   *
+   * <p>The member eventually logs a warning if a deadline keeps being due. Deadlines that pass
+   * while the group has no leader fire as soon as it has one again.
    *
    * @throws Exception stops this node
    */
@@ -123,6 +130,8 @@ public interface StateMachine<C, R extends @Nullable Object> extends Applied.Mir
    * exclude a former holder, give each holder the {@code position} as a fencing token, and have the
    * resource refuse a token that is lower than one that it has seen.
    *
+   * <p>A member that loads a snapshot continues from that snapshot's time.
+   *
    * @param position unique in the group, positive, and increasing with gaps. It is the same on
    *     every member, and needs 64 bits. It is not a log index; see {@link Positions}.
    * @param term the term of its entry
@@ -132,7 +141,35 @@ public interface StateMachine<C, R extends @Nullable Object> extends Applied.Mir
    */
   record Context(long position, long term, Instant time, boolean awaited) {}
 
-  /** Writes a captured state on the snapshot thread, while commands continue to be applied. */
+  /**
+   * Writes a captured state on the snapshot thread, while commands continue to be applied.
+   *
+   * <p><b>A transfer sends only what the receiver lacks.</b> The receiver reuses up to 100,000
+   * files of its latest snapshot and of an interrupted download, whatever their names. It verifies
+   * each one, and gets the whole snapshot after a mismatch. A foreign cluster keeps etcd's
+   * protocol, and always sends everything.
+   *
+   * <ul>
+   *   <li>After a broken connection or a restart of the receiver, the transfer resumes inside the
+   *       file. The leader stays with that snapshot while it has the log that follows. Another
+   *       snapshot, also from another leader, continues the files that have the same content.
+   *   <li>Verifying many gigabytes may outlast the sender's timeout. The receiver completes that
+   *       snapshot nevertheless, and the next attempt does not verify its files again.
+   *   <li>The receiver calls fsync for each file, and the sender waits two minutes for progress. So
+   *       a transfer of tens of thousands of empty or tiny files can fail each time. Pack such
+   *       files into larger ones, or raise the transport's {@code linkTimeout}.
+   *   <li>A replica keeps at most one interrupted download. It deletes that when it reaches the
+   *       snapshot's index, or is short of disk space. A start deletes a complete snapshot that the
+   *       replica has not installed.
+   * </ul>
+   *
+   * <p>One snapshot suffices if the link is faster than the writes and the volume has space. The
+   * leader keeps the log for a member that is receiving a snapshot or catching up after it, also
+   * across a broken transfer. It gives up if the log exceeds a third of the available space, if the
+   * log's index no longer fits in memory, or if the member has made no progress for 30 election
+   * timeouts. Its warning "needs another snapshot" names the cause. A new leader may have compacted
+   * its log already, and then sends another snapshot without that warning.
+   */
   @FunctionalInterface
   interface SnapshotWriter {
 
@@ -153,6 +190,9 @@ public interface StateMachine<C, R extends @Nullable Object> extends Applied.Mir
      *
      * <p>A node that terminates interrupts this method, waits for it for one second at most, and
      * never uses what it writes afterwards.
+     *
+     * <p>{@link RaftReplica#snapshot} and a new member that needs the snapshot wait for this
+     * method.
      *
      * @throws Exception fails this snapshot only
      */

@@ -40,7 +40,7 @@
  * {@code Leadership} passes the reports and the replica's own observations to the pure function
  * {@code Decision.of}, and carries out the result. The path of a write only reads that result.
  *
- * <p>{@code core/README.md} shows the packages, and which may use which.
+ * <p>{@code core/docs/architecture.md} shows the packages, and which may use which.
  */
 @NullMarked
 package io.raftwire.raft.node.internal;

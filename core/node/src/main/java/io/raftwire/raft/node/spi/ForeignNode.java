@@ -15,6 +15,10 @@ import reactor.core.publisher.Mono;
  * A member of a {@link ForeignCluster}. It sends no control requests, so it has no client sessions
  * and retries, no leases, no priorities of other members, and no check of an empty directory. A
  * snapshot is one file that is transferred as it is.
+ *
+ * <p>It has no request ids, application versions, {@link Membership} or {@code proposeAll}. If
+ * {@code maxCommandBytes} exceeds 14 MiB, give all members the same value, as with etcd's {@code
+ * --max-request-bytes}. The member can be ready for a moment before it learns that it lags.
  */
 public interface ForeignNode<C, R extends @Nullable Object, S extends StateMachine<C, R>>
     extends RaftReplica<C, R, S> {
