@@ -2,20 +2,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.snippets;
 
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.SnapshotStore;
 import io.raftwire.TransportRecorder;
+import io.raftwire.group.ClientRecorder;
 import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.http.client.RaftHttpClientPort;
+import io.raftwire.http.client.RaftHttpConnector;
+import io.raftwire.http.client.internal.Gate;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.multiplex.HttpMultiplexTransport;
 import io.raftwire.http.tls.PeerTls;
+import io.raftwire.internal.TransportThreads;
 import io.raftwire.metrics.MicrometerRecorder;
+import io.raftwire.raft.MemoryStorage;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.RaftClient;
+import io.raftwire.raft.driver.DriverRecorder;
+import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.AbstractRaftBuilder;
 import io.raftwire.raft.node.RaftNode;
@@ -44,6 +54,7 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -77,6 +88,10 @@ final class BuilderDefaults {
           HostRecorder.NONE,
           TransportRecorder.noop(),
           SnapshotStore.refusing(),
+          Map.of(),
+          DriverRecorder.NONE,
+          ClientRecorder.NONE,
+          TransportThreads.CLIENT_TIMER,
           ObservationRegistry.NOOP);
 
   private BuilderDefaults() {}
@@ -117,6 +132,36 @@ final class BuilderDefaults {
     return of(MicrometerRecorder.builder(new SimpleMeterRegistry()));
   }
 
+  static Map<String, String> driver() throws ReflectiveOperationException {
+    return of(
+        RaftDriver.builder(MemberId.of(1), new MemoryStorage()),
+        Map.of("config", "customizer", "snapshotCatchUpEntries", "catchUpEntries"));
+  }
+
+  static Map<String, String> clientPort() throws ReflectiveOperationException {
+    Map<String, String> defaults = of(RaftHttpClientPort.builder("http://127.0.0.1:2379"));
+    // The port replaces 0 when it is bound.
+    defaults.replace("memoryBytes", "0", Long.toString(Gate.defaultBytes(0)));
+    return defaults;
+  }
+
+  static Map<String, String> client() throws ReflectiveOperationException {
+    var builder = RaftClient.builder(Codecs.withoutQueries(Codec.LONG, Codec.LONG));
+    Map<String, String> defaults = of(builder, Map.of("environment", "scheduler"));
+    assertThatIllegalArgumentException()
+        .isThrownBy(builder::build)
+        .withMessageStartingWith("urls: not set");
+    assertThatIllegalArgumentException()
+        .isThrownBy(builder.urls("http://127.0.0.1:2379")::build)
+        .withMessageStartingWith("connector: not set");
+    defaults.putAll(Map.of("urls", REQUIRED, "connector", REQUIRED));
+    return defaults;
+  }
+
+  static Map<String, String> connector() throws ReflectiveOperationException {
+    return of(RaftHttpConnector.builder(), Map.of("loopResources", "loops"));
+  }
+
   /** Reads the starter's sources, because Spring is not on this module's class path. */
   static Map<String, String> starter() throws IOException, ReflectiveOperationException {
     Path sources =
@@ -150,10 +195,7 @@ final class BuilderDefaults {
         }
       }
     }
-    Object client = RaftClient.builder(Codecs.withoutQueries(Codec.LONG, Codec.LONG));
-    Field timeout = client.getClass().getDeclaredField("requestTimeout");
-    timeout.setAccessible(true);
-    defaults.put("client.request-timeout", text(timeout.get(client)));
+    defaults.put("client.request-timeout", client().get("requestTimeout"));
     return defaults;
   }
 
@@ -200,15 +242,20 @@ final class BuilderDefaults {
   }
 
   private static Map<String, String> of(Object builder) throws ReflectiveOperationException {
+    return of(builder, FIELDS);
+  }
+
+  private static Map<String, String> of(Object builder, Map<String, String> fieldNames)
+      throws ReflectiveOperationException {
     Map<String, String> defaults = new TreeMap<>();
     for (Method method : builder.getClass().getMethods()) {
       if (method.getReturnType().isInstance(builder)) {
-        String name = FIELDS.getOrDefault(method.getName(), method.getName());
+        String name = fieldNames.getOrDefault(method.getName(), method.getName());
         Field field =
             fields(builder).stream()
                 .filter(candidate -> candidate.getName().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new NoSuchFieldException(name + ": add it to FIELDS"));
+                .orElseThrow(() -> new NoSuchFieldException(name + ": name its field"));
         Object value = field.get(builder);
         defaults.put(method.getName(), value == null ? NONE : text(value));
       }
@@ -243,6 +290,9 @@ final class BuilderDefaults {
     if (value instanceof Consumer<?> customizer) {
       customizer.accept(null); // One that changes anything throws.
       return NONE;
+    }
+    if (value instanceof Supplier<?> supplier) {
+      return Objects.toString(supplier.get(), NONE);
     }
     return UNSET.contains(value) ? NONE : value.toString();
   }

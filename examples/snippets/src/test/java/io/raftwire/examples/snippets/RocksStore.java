@@ -24,7 +24,11 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/** A map in RocksDB. The command "key=value" sets a key, and its result is its position. */
+/**
+ * A map in RocksDB, for Linux and macOS. The command "key=value" sets a key, and its result is its
+ * position. Copy this class, and replace {@link #apply} and {@link #get}. {@link
+ * DurableStateMachine} explains the rules that it follows.
+ */
 final class RocksStore implements DurableStateMachine<String, Long> {
 
   static {

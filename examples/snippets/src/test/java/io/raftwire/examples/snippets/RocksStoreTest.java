@@ -29,7 +29,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 
-/** Runs the state machine of core/node/ROCKSDB.md on real directories. */
+/** Runs the sample to which core/docs/node.md links on real directories. */
 @Tag("long")
 @Timeout(180)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "it has no fsync of a directory")
@@ -45,14 +45,9 @@ class RocksStoreTest {
   }
 
   @Test
-  void theGuideShowsAPartOfThisStateMachine() throws IOException {
-    String source =
-        Files.readString(Path.of("src/test/java/io/raftwire/examples/snippets/RocksStore.java"));
-    String guide = Files.readString(Documents.ROOT.resolve("core/node/ROCKSDB.md"));
-    String block = guide.substring(guide.indexOf("```java\n") + 8, guide.lastIndexOf("```"));
-
-    assertThat(block).contains(" apply(");
-    assertThat(source).contains(block.indent(2));
+  void theGuideLinksToThisStateMachine() throws IOException {
+    assertThat(Files.readString(Documents.ROOT.resolve("core/docs/node.md")))
+        .contains(RocksStore.class.getName().replace('.', '/') + ".java)");
   }
 
   @Test

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
-/** Checks what core/json/README.md says about {@link Since} in a composed service. */
+/** Checks what core/docs/json.md says about {@link Since} in a composed service. */
 @Tag("long")
 class SinceInComposedServiceTest {
 
