@@ -37,6 +37,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,7 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Follows the runbooks of reactor-http/base/OPERATIONS.md while commands are proposed. */
+/** Follows the runbooks of core/docs/security.md while commands are proposed. */
 @Tag("long")
 @Tag("interop")
 @Timeout(900)
@@ -56,8 +57,7 @@ class SecurityRunbookTest {
     HOST
   }
 
-  private final String guide =
-      Files.readString(Documents.ROOT.resolve("reactor-http/base/OPERATIONS.md"));
+  private final String guide = Files.readString(Documents.ROOT.resolve("core/docs/security.md"));
   private final List<Integer> ports = Stream.generate(Ports::free).limit(3).toList();
   private final List<Integer> clientPorts = Stream.generate(Ports::free).limit(3).toList();
   private final SumMember[] members = new SumMember[3];
@@ -119,6 +119,22 @@ class SecurityRunbookTest {
             .hasMessageContaining("control request");
       }
     }
+  }
+
+  @Test
+  void theCertificatesOfTheGuideSecureACluster() throws Exception {
+    level = Level.NODE;
+    run(blocks("Your own certificates").getFirst().replace("10.0.0.1", "127.0.0.1"));
+    PeerTls tls =
+        PeerTls.fromPem(directory.resolve("raft-1.pem"), directory.resolve("raft-1.key"))
+            .trustedCa(directory.resolve("ca.pem"))
+            .build();
+    for (int n = 0; n < 3; n++) {
+      members[n] = start(n, "https", http -> http.tls(tls), clientPort("http", n).build());
+    }
+    members[0].found().block();
+
+    assertThat(members[1].increment().block()).isOne();
   }
 
   private void secure() {

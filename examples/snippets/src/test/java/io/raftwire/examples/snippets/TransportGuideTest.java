@@ -31,8 +31,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
@@ -41,8 +39,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -51,7 +47,7 @@ import reactor.core.publisher.Mono;
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TransportGuideTest {
 
-  private static final String GUIDE = "core/transport/README.md";
+  private static final String GUIDE = "core/docs/transport.md";
   private static final MemberId ONE = MemberId.of(1);
   private static final MemberId TWO = MemberId.of(2);
 
@@ -68,10 +64,7 @@ class TransportGuideTest {
       import reactor.core.publisher.*;
       %s
       public class Snippet {
-        public static class Engine {
-          Mono<Void> step(Message m) { return Mono.fromRunnable(() -> System.out.println(m.getType())); }
-          Flux<Message> messages() { return Flux.never(); }
-        }
+        %s
         static class RaftHttpTransport {
           static RaftTransport create(RaftHttpConfig config) {
             created.add(io.raftwire.http.RaftHttpTransport.create(config));
@@ -84,7 +77,6 @@ class TransportGuideTest {
           created = all;
           transport = all.get(0);
           MemberId id = MemberId.of(2);
-          Engine engine = new Engine();
           { %s }
         }
       }
@@ -115,7 +107,7 @@ class TransportGuideTest {
           }
 
           @Override
-          public void println(int line) {
+          public void println(String line) {
             println((Object) line);
           }
         });
@@ -128,7 +120,7 @@ class TransportGuideTest {
   }
 
   @Test
-  void theReadmesTransportSendsAndReceives() throws Exception {
+  void aTransportWithASecretSendsAndReceives() throws Exception {
     Path secret = directory.resolve("cluster.secret");
     SecretFile.create(secret);
     tls = PeerTls.fromSecret(secret);
@@ -139,48 +131,92 @@ class TransportGuideTest {
     String delay =
         "while (transport.peer(id).activeSince().isEmpty()) Thread.sleep(5); Thread.sleep(300);";
 
+    Block block = blocks("Run on separate machines").getFirst();
     run(
-        "README.md",
-        "The transport",
-        code ->
-            code.replace("https://10.0.0.1:2380", localUrls.toString())
-                .replace("https://10.0.0.2:2380", peerUrls.toString())
-                .replace("transport.start().block();", "transport.start().block();" + delay));
+        block.imports(),
+        "",
+        block
+            .code()
+            .replace("https://10.0.0.1:2380", localUrls.toString())
+            .replace("https://10.0.0.2:2380", peerUrls.toString())
+            .replace("transport.start().block();", "transport.start().block();" + delay));
 
     awaitTraffic("MsgBulkPayload", 10_000);
   }
 
-  @ParameterizedTest
-  @CsvSource({"Sending, MsgBulkPayload, 10000", "Any engine, 100, 3"})
-  void theGuidesSnippetSendsAndReceives(String section, String line, int sent) throws Exception {
-    RaftTransport local = create(ONE, 1, localUrls);
-    local.addPeer(TWO, peerUrls);
-    local.start().block();
-    flood(create(TWO, 1, peerUrls), ONE);
-    await().atMost(Duration.ofMinutes(1)).until(() -> local.peer(TWO).activeSince().isPresent());
+  @Test
+  void theWholeProgramCompilesAloneAndPrintsItsMessage() throws Exception {
+    Block block = blocks("Run two members").getFirst();
+    String source =
+        (block.imports() + block.code())
+            .replace("http://127.0.0.1:7001", localUrls.toString())
+            .replace("http://127.0.0.1:7002", peerUrls.toString());
 
-    run(GUIDE, section, code -> code);
+    compile("TwoMembers", source)
+        .getMethod("main", String[].class)
+        .invoke(null, (Object) new String[0]);
 
-    awaitTraffic(line, sent);
+    assertThat(printed).containsOnlyOnce("hello from member 1");
+    assertThat(guide()).contains("`hello from member 1`");
+  }
+
+  @Test
+  void aBoundEngineSendsAndReceives() throws Exception {
+    bind(
+        "Bind an engine with etcd's messages",
+        """
+        connect(new Engine() {
+          public Mono<Void> step(Message m) { return Mono.fromRunnable(() -> System.out.println(m.getType())); }
+          public Flux<Message> messages() { return outgoing.delayElements(Duration.ofNanos(1)); }
+        }, transport);
+        """);
+
+    awaitTraffic("MsgBulkPayload", 10_000);
+  }
+
+  @Test
+  void anEngineWithItsOwnBytesSendsAndReceives() throws Exception {
+    bind(
+        "Bind an engine with its own bytes",
+        """
+        connect((from, bytes) -> System.out.println(from + " sent " + bytes.length), transport);
+        while (transport.peer(id).activeSince().isEmpty()) Thread.sleep(5);
+        send(transport, id, new byte[1], true);
+        send(transport, id, new byte[1], false);
+        """);
+
+    awaitTraffic("2 sent 100", 2);
   }
 
   @Test
   void theReceiverNamesAFileWithTheSendersState() throws Exception {
-    MemberId third = MemberId.of(3);
-    flood(create(third, 1, peerUrls), TWO);
+    PeerUrls senderUrls = PeerUrls.of(Ports.freeUrl());
+    RaftTransport sender = create(ONE, 0x1000, senderUrls);
+    sender.addPeer(TWO, localUrls);
+    sender.start().block();
+    flood(create(MemberId.of(3), 0x1000, peerUrls), TWO);
     String joinsThird = "receiver.addPeer(MemberId.of(3), PeerUrls.of(\"" + peerUrls + "\"));";
+    Block receiving = blocks("Send a snapshot").getFirst();
+    Block sending = blocks("Send a snapshot").getLast();
 
     run(
-        GUIDE,
-        "Snapshots",
-        code ->
-            code.replace("http://127.0.0.1:7001", Ports.freeUrl())
-                .replace("http://127.0.0.1:7002", localUrls.toString())
-                .replace("receiver.inbound()", joinsThird + "receiver.inbound()"));
+        receiving.imports() + sending.imports(),
+        "",
+        (receiving.code() + sending.code())
+            .replace("http://127.0.0.1:7001", senderUrls.toString())
+            .replace("http://127.0.0.1:7002", localUrls.toString())
+            .replace("receiver.inbound()", joinsThird + "receiver.inbound()"));
 
     Path received = directory.resolve("snapshots/000000000000002a.snap.db");
     assertThat(printed).contains(received.toString());
     assertThat(received).hasContent("the state");
+  }
+
+  /** Adds a section's code to a class with the imports of the whole program, and calls it. */
+  private void bind(String section, String calls) throws Exception {
+    create(ONE, 1, localUrls).addPeer(TWO, peerUrls);
+    flood(create(TWO, 1, peerUrls), ONE);
+    run(blocks("Run two members").getFirst().imports(), blocks(section).getFirst().code(), calls);
   }
 
   private void awaitTraffic(String line, int sent) {
@@ -216,22 +252,35 @@ class TransportGuideTest {
     return Mono.just(Payloads.bulk(to, ByteString.copyFrom(new byte[100]))).repeat();
   }
 
-  /** Runs the first Java block of a section, and returns when its last line has returned. */
-  private void run(String document, String section, UnaryOperator<String> change) throws Exception {
-    Matcher block =
-        Pattern.compile("(?ms)^## " + section + "\n.*?^```java\n((?:import [^\n]*\n)*)(.*?)^```")
-            .matcher(Files.readString(Documents.ROOT.resolve(document)));
-    assertThat(block.find()).isTrue();
-    String code = change.apply(block.group(2).replace("Path.of(", "directory.resolve("));
-    Path file = directory.resolve("Snippet.java");
-    Files.writeString(file, PROGRAM.formatted(block.group(1), code));
+  private record Block(String imports, String code) {}
+
+  private static String guide() throws IOException {
+    return Files.readString(Documents.ROOT.resolve(GUIDE));
+  }
+
+  /** Returns the Java blocks of a section. */
+  private static List<Block> blocks(String section) throws IOException {
+    String text = guide().split("\n## " + section + "\n", 2)[1].split("\n## ", 2)[0];
+    return Pattern.compile("(?ms)^```java\n((?:import [^\n]*\n)*)(.*?)^```")
+        .matcher(text)
+        .results()
+        .map(block -> new Block(block.group(1), block.group(2)))
+        .toList();
+  }
+
+  /** Runs statements in a class with the given members, and returns after the last statement. */
+  private void run(String imports, String members, String statements) throws Exception {
+    String code = statements.replace("Path.of(", "directory.resolve(");
+    compile("Snippet", PROGRAM.formatted(imports, members, code))
+        .getMethod("run", Path.class, List.class, Flux.class)
+        .invoke(null, directory, transports, endless(TWO));
+  }
+
+  private Class<?> compile(String name, String source) throws Exception {
+    Path file = Files.writeString(directory.resolve(name + ".java"), source);
     assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", "" + file))
         .isZero();
     // The loader stays open, because the snippet's subscribers run on.
-    ClassLoader loader = new URLClassLoader(new URL[] {directory.toUri().toURL()});
-    loader
-        .loadClass("Snippet")
-        .getMethod("run", Path.class, List.class, Flux.class)
-        .invoke(null, directory, transports, endless(TWO));
+    return new URLClassLoader(new URL[] {directory.toUri().toURL()}).loadClass(name);
   }
 }

@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 import reactor.test.subscriber.TestSubscriber;
 
-/** Provokes each symptom of the README's "Troubleshooting", and finds the lines that it quotes. */
+/** Provokes each symptom of the transport in troubleshooting.md, and finds the quoted lines. */
 @Isolated
 @Timeout(60)
 class TroubleshootingTest {
@@ -139,7 +139,7 @@ class TroubleshootingTest {
 
   private void assertQuotedAndLogged(String... fragments) throws IOException {
     List<String> parts = List.of(fragments);
-    assertThat(Files.readString(Path.of("README.md")))
+    assertThat(Files.readString(Path.of("../../core/docs/troubleshooting.md")))
         .contains(parts.stream().map(part -> "`" + part + "`").toList());
     Await.until(
         "a line with " + parts,

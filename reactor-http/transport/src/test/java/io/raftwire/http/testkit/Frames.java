@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The frames of WIRE.md by hand. */
+/** The frames of etcd's streams, written without the encoders. */
 @SuppressWarnings("MutablePublicArray") // The tests only write these bytes to sockets.
 public final class Frames {
 
