@@ -27,6 +27,8 @@ class MarkdownLinksTest {
   private static final Pattern CODE_SPAN = Pattern.compile("`[^`]*`");
   private static final Pattern HEADING = Pattern.compile("(?m)^#{1,6} +(.*?) *$");
 
+  private static final Pattern MANUAL = Pattern.compile("core/docs/[\\w-]+\\.md(#[\\w-]+)?");
+
   /** Matches the target of an inline link, an image, or a reference definition. */
   private static final Pattern LINK = Pattern.compile("(?m)(?:]\\(|^\\[[^]]+]: +)([^)\\s]+)");
 
@@ -35,6 +37,27 @@ class MarkdownLinksTest {
     assertThat(Documents.below(ROOT))
         .contains(ROOT.resolve("README.md"), ROOT.resolve(".github/CONTRIBUTING.md"));
     assertThat(brokenLinks(ROOT)).isEmpty();
+  }
+
+  @Test
+  void everyPageOfTheManualIsOneClickFromTheReadme() throws IOException {
+    String readme = Files.readString(ROOT.resolve("README.md"));
+
+    assertThat(Documents.below(ROOT.resolve("core/docs")))
+        .isNotEmpty()
+        .allMatch(page -> readme.contains("](core/docs/" + page.getFileName() + ")"));
+  }
+
+  @Test
+  void everyPageThatAnErrorOrACommentNamesExists() throws IOException {
+    List<String> named = new ArrayList<>();
+    for (Path source : Documents.below(ROOT, ".java")) {
+      MANUAL.matcher(Files.readString(source)).results().forEach(page -> named.add(page.group()));
+    }
+    assertThat(named).isNotEmpty();
+    for (String page : named) {
+      assertThat(resolves(ROOT, ROOT.resolve("README.md"), URI.create(page))).as(page).isTrue();
+    }
   }
 
   @Test
