@@ -129,7 +129,7 @@ spec:
             - name: tmp
               mountPath: /tmp
       volumes:
-        # The README has the command that creates it. No pod starts without it.
+        # core/docs/kubernetes.md has the command that creates it. No pod starts without it.
         - name: credentials
           secret:
             secretName: ledger

@@ -35,7 +35,7 @@ enum Library {
   /** Another build of Raftwire, whose benchmark jar the system property {@code baseline} names. */
   BASELINE("Raftwire");
 
-  /** As in core/host/OPERATIONS.md. */
+  /** As in core/docs/deploy.md#jvm-options. */
   static final List<String> TUNED_OPTIONS =
       List.of(
           "-XX:+UseParallelGC",

@@ -21,7 +21,7 @@ class ColdCommandTest {
 
   @Test
   void theTunedContenderHasTheOptionsOfTheGuide() throws IOException {
-    String guide = Files.readString(Path.of("../../core/host/OPERATIONS.md"));
+    String guide = Files.readString(Path.of("../../core/docs/deploy.md"));
 
     assertThat(guide).contains("\n" + String.join(" ", Library.TUNED_OPTIONS) + "\n");
   }

@@ -97,11 +97,15 @@ record Manifests(List<HasMetadata> objects) {
     return YAML.treeToValue(job.at("/spec/template"), PodTemplateSpec.class);
   }
 
-  /** Returns the README's configuration of Prometheus. */
+  /** Returns the manual's page on Kubernetes. */
+  static String guide() throws IOException {
+    return Files.readString(Path.of("../../core/docs/kubernetes.md"));
+  }
+
+  /** Returns the guide's configuration of Prometheus. */
   static JsonNode scrapeConfig() throws IOException {
-    String readme = Files.readString(Path.of("README.md"));
     Pattern block = Pattern.compile("(?ms)^```yaml\\R(.*?)^```");
-    return YAML.readTree(only(block.matcher(readme).results()).group(1)).at("/scrape_configs/0");
+    return YAML.readTree(only(block.matcher(guide()).results()).group(1)).at("/scrape_configs/0");
   }
 
   StatefulSet statefulSet() {

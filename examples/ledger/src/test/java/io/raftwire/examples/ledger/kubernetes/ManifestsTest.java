@@ -78,7 +78,7 @@ class ManifestsTest {
   }
 
   @Test
-  void thePodsReadTheirCredentialsFromTheSecretThatTheReadmeCreates() throws IOException {
+  void thePodsReadTheirCredentialsFromTheSecretThatTheGuideCreates() throws IOException {
     VolumeMount mount = secretMount(manifests.pod());
     Map<String, String> variables = new HashMap<>();
     manifests.container().getEnv().forEach(each -> variables.put(each.getName(), each.getValue()));
@@ -107,7 +107,7 @@ class ManifestsTest {
   private static VolumeMount secretMount(PodSpec pod) throws IOException {
     Volume volume =
         Manifests.only(pod.getVolumes().stream().filter(each -> each.getSecret() != null));
-    assertThat(Files.readString(Path.of("README.md")))
+    assertThat(Manifests.guide())
         .contains("kubectl create secret generic " + volume.getSecret().getSecretName() + " ");
     return Manifests.only(
         Manifests.only(pod.getContainers().stream()).getVolumeMounts().stream()

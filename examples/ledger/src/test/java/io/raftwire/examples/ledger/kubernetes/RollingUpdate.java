@@ -171,7 +171,7 @@ final class RollingUpdate {
     log("a neighbour gets nothing");
   }
 
-  /** Takes the README's three steps. A tool presents its first secret, and trusts all. */
+  /** Takes the three steps of kubernetes.md. A tool presents its first secret, and trusts all. */
   private void rotateSecret() throws IOException, InterruptedException {
     String old = secret.get(SecretVolume.CLUSTER_SECRET);
     String next = SecretVolume.generate(SecretVolume.CLUSTER_SECRET);
@@ -206,7 +206,7 @@ final class RollingUpdate {
     return Files.exists(file);
   }
 
-  /** Requests the meters as the README configures Prometheus. */
+  /** Requests the meters as kubernetes.md configures Prometheus. */
   private String scrape(Pod pod) throws IOException, InterruptedException {
     JsonNode job = Manifests.scrapeConfig();
     int metricsPort = manifests.port(new IntOrString(job.at("/relabel_configs/0/regex").asText()));

@@ -18,7 +18,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the manifests without Kubernetes, in namespaces that have no link to the machine's. */
+/**
+ * Runs the manifests without Kubernetes, in namespaces that have no link to the machine's.
+ *
+ * <p>While clients transfer money, the test rotates the secret, and replaces each process as {@code
+ * update.sh} does. A hosts file stands in for the DNS. The probes' timeouts and the resource limits
+ * are not enforced. The test needs root:
+ *
+ * <pre>
+ * mvn verify -Pinterop -pl examples/ledger -am -Dtest=none -Dit.test=RollingUpdateIT \
+ *     -Dfailsafe.failIfNoSpecifiedTests=false
+ * </pre>
+ */
 @Tag("interop")
 @Tag("extended")
 class RollingUpdateIT {

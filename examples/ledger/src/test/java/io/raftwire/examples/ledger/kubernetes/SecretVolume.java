@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
-/** The Secret that the README's command creates, as the files and links that a kubelet mounts. */
+/** The Secret that the guide's command creates, as the files and links that a kubelet mounts. */
 final class SecretVolume {
 
   static final String DIRECTORY = "secret";
@@ -38,7 +38,7 @@ final class SecretVolume {
   /** Returns the Secret's keys, each with the command that prints a value. */
   static Map<String, String> commands() throws IOException {
     return Pattern.compile("--from-file=(\\S+)=<\\((.+)\\)")
-        .matcher(Files.readString(Path.of("README.md")))
+        .matcher(Manifests.guide())
         .results()
         .collect(toMap(option -> option.group(1), option -> option.group(2)));
   }
