@@ -347,6 +347,11 @@ public interface RaftAdmin {
    * replica are lost to the group. The other hosts set their replicas aside, in {@code
    * ended/GROUP-CLUSTER-MEMBER} within their directories.
    *
+   * <p>A host also sets aside a replica that was replaced during its absence, if no majority of the
+   * group runs. The copy is a data directory, and stays until you delete it. If the copy does not
+   * fit on the volume, the host keeps the replica stopped and logs that. It tries again every ten
+   * election timeouts, unless it is short of space.
+   *
    * @param ended the group's current {@link Placement#cluster}, so that the call works only once
    * @return completes when the replica runs. Fails with an {@link IllegalArgumentException} if the
    *     group has another cluster id or no replica here, and with a {@link RaftwireException} if a

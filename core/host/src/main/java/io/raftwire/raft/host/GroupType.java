@@ -16,6 +16,15 @@ import org.jspecify.annotations.Nullable;
  * with {@link RaftHostBuilder#groupType}, create its groups through {@link RaftHost#admin}, and
  * reach them through {@link RaftHost#group(long, Codecs)}.
  *
+ * <pre>{@code
+ * GroupType<String, String, Metadata> metadata =
+ *     new GroupType<>(group -> group == 0, group -> new Metadata(), Codec.STRING, Codec.STRING);
+ * var host = builder.groupType(metadata).build(); // all other ids have the builder's type
+ * host.start().block();
+ * host.admin().createGroup(0).block(); // once the cluster is founded
+ * RaftGroup<String, String, ?, ?> handle = host.group(0, metadata.codecs());
+ * }</pre>
+ *
  * @param groups whether a group id has this type. It must be quick, and must give the same result
  *     on all hosts and after restarts, since the type is not stored. Called on any thread.
  * @param stateMachines returns a new instance for a group id, as in {@link RaftHost#builder}

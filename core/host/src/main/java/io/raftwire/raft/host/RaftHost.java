@@ -51,7 +51,32 @@ import reactor.core.publisher.Mono;
  * <p><b>Placement.</b> The hosts keep each group's number of replicas on live hosts, in different
  * {@linkplain RaftHostBuilder#zone zones}, and evenly spread. A group whose hosts a caller has
  * chosen is <i>pinned</i>: its replicas leave only a host that is dead or being removed. A repair
- * by the planner unpins it. The hosts never force a group, and never lower its number of replicas.
+ * by the planner, or a force, unpins it. The hosts never force a group, and never lower its number
+ * of replicas.
+ *
+ * <p><b>Replicas.</b> The catalog owns a group's members, so a replica's {@link
+ * RaftNode#membership} only transfers the leadership. A replica's {@link RaftNode#stop} is the same
+ * as {@link #stopGroup}. A message never creates a group. Wait for one operation on a group before
+ * you start the next. A busy catalog slows its callers instead of refusing them.
+ *
+ * <p><b>The shared log.</b> One fsync covers a batch of writes of all groups. From half of {@code
+ * maxLogBytes} on, the groups with many old entries take snapshots in turn. A slow read for a
+ * lagging replica delays only that replica. A follower may apply a command about one heartbeat
+ * interval after the leader. Stale reads and feeds show that delay, but proposals, other reads and
+ * {@code awaitApplied} do not.
+ *
+ * <p><b>Shared links and memory.</b> For each link, the groups share one window of bytes in flight,
+ * and take turns when it is full. A stuck group does not hold the window, and a small command goes
+ * ahead of large ones. A stuck group's requests fail with {@code OVERLOADED} while the other groups
+ * continue. The pending commands of the handles may take another {@code memoryBytes}, and those of
+ * one group about a quarter of that.
+ *
+ * <p><b>Slow hosts.</b> A host that applies commands much more slowly than a peer logs a warning.
+ * Whatever its priority, it gives its leaderships to replicas without a backlog, and its pending
+ * commands are repeated on other hosts. It may lead again once it has recovered.
+ *
+ * <p><b>Logging.</b> Events that all groups can have at once, such as elections, are logged at
+ * DEBUG. Warnings about invalid messages are rate-limited.
  *
  * <p><b>Ids.</b> A group id is 0 to {@link Long#MAX_VALUE}. A replica's member id has its host's id
  * in the low 48 bits, see {@link #hostOf}. The high 16 bits are 0 for the founders of a group, and
@@ -61,9 +86,10 @@ import reactor.core.publisher.Mono;
  * block, and publishers are cold. The operations fail with a {@link RequestException} unless the
  * host is running.
  *
- * <p><b>Errors.</b> A failure of the log stops the host. A failure of a state machine stops its
- * group only, which {@link #startGroup} can start again. A host deletes a replica only when the
- * catalog has no place for it.
+ * <p><b>Errors.</b> A failure of the log stops the host. A failure of a state machine, its factory
+ * or its recovery stops its group only. It is logged, and fails that replica's {@link
+ * RaftNode#onTermination}. {@link #startGroup} can start the group again. A host deletes a replica
+ * only when the catalog has no place for it.
  *
  * @param <C> the command type
  * @param <R> the result type
@@ -143,8 +169,18 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
    *
    * <p>A host with an empty directory joins the other hosts, or waits until they are {@linkplain
    * #found founded}. If it has the URL or the id of a host that has lost its directory, it gets
-   * that host's replicas. The catalog lists a new host only after that has caught up, so wait for
-   * {@link #isReady} before you create a group on it or move a replica to it.
+   * that host's replicas. After a change of addresses, the hosts find each other through the
+   * initial members. The catalog lists a new host only after that has caught up, so wait for {@link
+   * #isReady} before you create a group on it or move a replica to it.
+   *
+   * <p>A host whose directory has a restored backup restores the groups that fit on its volume, and
+   * lets the other hosts join. It restores the remaining groups as replicas move away, so a
+   * deployment can be restored onto the volumes on which it ran. A group that waits is listed among
+   * the moves and the {@linkplain CatalogView#omittedGroups omitted groups}; do not delete it. Its
+   * requests wait for a leader, and {@link #createGroup} does not change it. If this host is lost
+   * or forced meanwhile, continue with {@link RaftAdmin#restoreGroups}. If a restored group cannot
+   * start, the host logs the cause, and keeps {@code raft.backup} if the group still needs it. Fix
+   * the cause, and restart the host.
    *
    * @return fails with a {@link RaftwireException} if the directory is in use, is damaged or
    *     belongs to another host. Nothing is left open then.
@@ -214,7 +250,11 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
   @CheckReturnValue
   Mono<RaftNode<C, R, S>> startGroup(long group);
 
-  /** Stops a group like {@link RaftNode#stop}, if it is running, and keeps its data. */
+  /**
+   * Stops a group like {@link RaftNode#stop}, if it is running, and keeps its data. Its entries
+   * stay in the host's log. If they take a quarter of the available space, the host can stay short
+   * of space until you start or remove that replica.
+   */
   @CheckReturnValue
   Mono<Void> stopGroup(long group);
 

@@ -180,6 +180,10 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
    * copies, the host sends one at a time. A slow receiver or a hung writer then delays the other
    * transfers; {@link RaftHost#stopGroup} or a leadership transfer releases those that wait for a
    * writer. If the volume has no space for two copies, a broken transfer gets a new snapshot.
+   *
+   * <p>Further snapshots wait without a timeout. Those that repair a group are sent first unless
+   * they keep failing, and one receiver never gets all transfers. On a tight volume, large groups
+   * write their snapshots one at a time, and a group waits until its older snapshots are deleted.
    */
   public RaftHostBuilder<C, R, S> maxConcurrentSnapshots(int count) {
     check(count >= 1 && count <= 256, "maxConcurrentSnapshots", count, "1 to 256");
@@ -190,7 +194,11 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
   /**
    * Sets the number of threads each for Raft, the state machines, file operations and results, 1 to
    * 256. Default: the number of processors, but 2 to 8. Spare threads stand in for those that state
-   * machines or subscribers block.
+   * machines or subscribers block. There is also one thread for the log.
+   *
+   * <p>A blocked state machine costs one thread, and its group loses the leadership. Other groups
+   * are delayed until a spare thread stands in, within half an election timeout. At 1,024 apply
+   * threads, the other groups wait, and the host logs a warning.
    */
   public RaftHostBuilder<C, R, S> threads(int count) {
     check(count >= 1 && count <= 256, "threads", count, "1 to 256");
@@ -200,14 +208,23 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
 
   /**
    * Sets whether this host transfers leaderships to hosts that lead fewer groups. Default true.
-   * Turn it off on all hosts to place leaders with {@link Membership#transferLeadership}.
+   * Turn it off on all hosts to place leaders with {@link Membership#transferLeadership}. The hosts
+   * even out the number of leaders, not their load. A host that is starting or stopping is given no
+   * leaderships.
    */
   public RaftHostBuilder<C, R, S> balanceLeaders(boolean enabled) {
     this.balanceLeaders = enabled;
     return this;
   }
 
-  /** Sets whether idle groups stop their ticks and heartbeats until they are used. Default true. */
+  /**
+   * Sets whether idle groups stop their ticks and heartbeats until they are used. Default true.
+   *
+   * <p>A group with nothing pending becomes quiescent within four heartbeats. Any request wakes it,
+   * without an added round trip. To detect failures, each host sends each other host one report per
+   * heartbeat interval. When a host is silent for an election timeout, the replicas that rely on it
+   * wake and can elect a leader. Safety never depends on quiescence, not even for lease reads.
+   */
   public RaftHostBuilder<C, R, S> quiescence(boolean enabled) {
     this.quiescence = enabled;
     return this;

@@ -49,7 +49,10 @@ public record Placement(
     leaving = Collections.unmodifiableSet(new TreeSet<>(leaving));
   }
 
-  /** Returns whether the group runs, but one failure of a host or a zone would stop it. */
+  /**
+   * Returns whether the group runs, but one failure of a host or a zone would stop it. Such a group
+   * fails {@code status --check}, and the meters count it as at risk.
+   */
   public boolean isAtRisk() {
     return health == GroupHealth.AT_RISK || fatalFailure.isPresent();
   }

@@ -47,8 +47,10 @@ import picocli.CommandLine.ScopeType;
 /** The entry point, and the commands that have no subcommands. */
 @Command(
     name = "raftwire-admin",
-    description =
-        "Operates a service that is built on a Raftwire node or host, and the files of a composed service.",
+    description = {
+      "Operates a service that is built on a Raftwire node or host, and the files of a composed service.",
+      "%nEach command has its own --help. The manual is core/docs/admin.md."
+    },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:success",
@@ -138,8 +140,10 @@ public final class AdminTool {
   // ---- with a running member
 
   @Command(
-      description =
-          "Found the cluster of nodes or hosts, unless it exists. Start all initial members first.")
+      description = {
+        "Found the cluster of nodes or hosts, unless it exists. Start all initial members first.",
+        "%nRun this once for each deployment, and never at each start. It names the member that it waits for, and is safe to repeat."
+      })
   void init(@Mixin Connection to) throws IOException {
     RaftAdmin admin = to.process();
     boolean existed = admin.cluster().value() != 0;
@@ -150,21 +154,37 @@ public final class AdminTool {
         existed ? "The cluster " + admin.cluster() + " exists already." : "The cluster is founded.";
     terminal.done(
         outside
-            ? "A cluster exists already, which this member has yet to join. If that has no leader, see \"Lost majority\" in the operations guide."
+            ? "A cluster exists already, which this member has yet to join. If that has no leader, see core/docs/runbooks-node.md#lost-majority, or core/docs/runbooks-hosts.md#lost-majority for hosts."
             : result,
         Terminal.object().put("existed", existed || outside));
   }
 
   @Command(
-      description =
-          "Show each member's role, readiness, lag and commit index; on a host, all hosts, the health of the groups, and the moves.")
+      description = {
+        "Show each member's role, readiness, lag and commit index; on a host, all hosts, the health of the groups, and the moves.",
+        "%nThis needs no leader. The output ends with the problems that need an operator, for which --check fails:",
+        "- A member or host is down, is not ready, or cannot authenticate with this tool. A learner that awaits its promotion is not ready.",
+        "- The cluster, the catalog or a group has stopped, lacks a replica, or would stop after one more failure. Fewer than three voters are always at risk.",
+        "- A group or the catalog would stop with one zone of three, or a group with one host because another is short of space or a link is cut.",
+        "- A host has an older application version than another, or has no zone although others have one.",
+        "- A replica has failed, lags or does not vote yet.",
+        "- A move or a removal is unfinished, or groups have yet to be restored.",
+        "- A member of a cluster that a force has ended, or of a second cluster that was forced from it, still responds.",
+        "- All initial members were removed, so a member with an empty directory could not join.",
+        "- A clock is wrong, or the replicated time is ahead of the clocks.",
+        "%nEach member has a fifth of --timeout to respond, but at least 3 s unless --timeout is shorter.",
+        "%nOn a host, blocked moves are listed first, with their obstacles. The cause of a move is repair, removal, request or balance. \"next moves\" counts only the planned moves, and the hosts plan about 100 ahead. Tables and problems show the first ten items of a list, and --json shows all."
+      })
   int status(
       @Mixin Connection to,
       @Option(names = "--check", description = "Exit with 4 if anything needs an operator.")
           boolean check,
       @Option(
               names = "--watch",
-              description = "Show all members and their links every second, until Ctrl-C.")
+              description = {
+                "Show all members and their links every second, until Ctrl-C.",
+                "This needs the recorder of raftwire-metrics on the members. It waits --timeout for the first report. After that, a member that is silent for 3 s is shown as unknown. A report of more than 1 MiB, or from another cluster than the first report, is refused."
+              })
           boolean watch)
       throws IOException, InterruptedException {
     if (watch) {
@@ -241,8 +261,10 @@ public final class AdminTool {
 
   @Command(
       name = "reset-time",
-      description =
-          "Set the replicated time back to the clocks, if it is ahead; on a host, in all groups of all hosts.")
+      description = {
+        "Set the replicated time back to the clocks, if it is ahead; on a host, in all groups of all hosts.",
+        "%nCorrect the clocks first; see core/docs/runbooks-node.md#wrong-clocks."
+      })
   void resetTime(@Mixin Connection to) throws IOException {
     RaftAdmin admin = to.groups.isEmpty() ? to.process() : to.member();
     terminal.confirm(
@@ -252,8 +274,11 @@ public final class AdminTool {
   }
 
   @Command(
-      description =
-          "Download and verify a backup; on a host, of all groups of all hosts. Needs a quorum.")
+      description = {
+        "Download and verify a backup; on a host, of all groups of all hosts. Needs a quorum.",
+        "%nThe file gets its name only after it is verified, so a failed or interrupted backup replaces nothing, and you can repeat it. A member serves two backups at a time, and needs no disk space for them.",
+        "%nOn a host, the command fails if it cannot capture a group, and names that group. --group 1,2 selects groups. A cluster that is restored from a selection lists the other groups as omitted, until you restore or delete them."
+      })
   void backup(@Mixin Connection to, @Parameters(paramLabel = "FILE") Path file) throws IOException {
     RaftAdmin admin = to.process();
     confirmTarget(file);
@@ -294,7 +319,11 @@ public final class AdminTool {
 
   // ---- with a secret
 
-  @Command(description = "Write a new secret for a cluster, which only the file's owner can read.")
+  @Command(
+      description = {
+        "Write a new secret for a cluster, which only the file's owner can read.",
+        "%nThe command never replaces a file."
+      })
   void secret(@Parameters(paramLabel = "FILE") Path file) throws IOException {
     SecretFile.create(file);
     terminal.done(
@@ -302,7 +331,12 @@ public final class AdminTool {
         Terminal.object().put("file", file.toString()));
   }
 
-  @Command(description = "Export PEM files with which etcd is a peer of members that use a secret.")
+  @Command(
+      description = {
+        "Export PEM files with which etcd is a peer of members that use a secret.",
+        "%nThis writes ca.pem, peer.pem and peer.key, and prints the flags for etcd. The files give the same rights as the secret. Export them again at each step of a rotation.",
+        "%netcd checks host names, so give each member that etcd dials its own name: PeerTls.fromSecret(file, \"10.0.0.1\")."
+      })
   void certificate(
       @Option(
               names = "--secret-file",
@@ -338,7 +372,10 @@ public final class AdminTool {
   // ---- with files
 
   @Command(
-      description = "Show the identity, members, indexes and snapshots of a directory or a backup.")
+      description = {
+        "Show the identity, members, indexes and snapshots of a directory or a backup.",
+        "%nThis changes no file, and also works beside a running member."
+      })
   void inspect(@Parameters(paramLabel = "PATH") Path path) throws IOException {
     Terminal.Progress progress = terminal.progress("reading", "");
     try (progress) {
@@ -346,7 +383,11 @@ public final class AdminTool {
     }
   }
 
-  @Command(description = "Verify all checksums of a directory or a backup.")
+  @Command(
+      description = {
+        "Verify all checksums of a directory or a backup.",
+        "%nThis changes no file, and also works beside a running member. It does not verify the store of a DurableStateMachine."
+      })
   void verify(@Parameters(paramLabel = "PATH") Path path) throws IOException {
     Terminal.Progress progress = terminal.progress("verifying", "");
     try (progress) {
@@ -354,7 +395,12 @@ public final class AdminTool {
     }
   }
 
-  @Command(description = "Print the entries of a directory's log, or the files in a backup.")
+  @Command(
+      description = {
+        "Print the entries of a directory's log, or the files in a backup.",
+        "%nThis changes no file, and also works beside a running member. With --json, it prints one value for each line, with commands in Base64.",
+        "%nFor a composed service, an \"ignored command\" was proposed for another term, and has no effect."
+      })
   void dump(
       @Parameters(paramLabel = "PATH") Path path,
       @Option(names = "--group", split = ",", paramLabel = "GROUP", description = "All by default.")
@@ -400,8 +446,10 @@ public final class AdminTool {
   }
 
   @Command(
-      description =
-          "Place a backup in an empty directory, whose member then founds a new cluster from it.")
+      description = {
+        "Place a backup in an empty directory, whose member then founds a new cluster from it.",
+        "%nRestore for one member only, as the service's user. The other members join it with empty directories. A restore does not stop the former cluster."
+      })
   void restore(
       @Parameters(paramLabel = "FILE") Path file,
       @Parameters(paramLabel = "DIRECTORY") Path directory)
@@ -426,7 +474,10 @@ public final class AdminTool {
 
   @Command(
       name = "skip-command",
-      description = "Make a stopped member skip the command at which all members fail.")
+      description = {
+        "Make a stopped member skip the command at which all members fail.",
+        "%nSee core/docs/runbooks-node.md#a-command-that-crashes-apply."
+      })
   void skipCommand(
       @Parameters(paramLabel = "DIRECTORY") Path directory,
       @Option(
@@ -454,8 +505,12 @@ public final class AdminTool {
 
   @Command(
       name = "force-new-cluster",
-      description =
-          "Make a member the only one of a new cluster, after the majority is lost for good.")
+      description = {
+        "Make a member the only one of a new cluster, after the majority is lost for good.",
+        "%nThis can lose commands; follow core/docs/runbooks-node.md#lost-majority. Stop the member first, and run the command as the service's user.",
+        "%nWithout --copy, the tool asks the members that the directory lists. It refuses if one of them knows a leader, or if a majority of the voters runs. A member counts as lost only if the tool cannot connect to it, or if --lost names it. Give the credentials of the members, or none if they have http URLs.",
+        "%nFor a composed service, the tool refuses while any member's URL accepts connections, unless --lost names that member. It rewrites the log, and needs free space for a copy of it. After a crash, repeat the command. The cluster id stays the same, and the ids of the other members are removed for good. With --copy, the member forgets its URL. See core/docs/runbooks-composed.md#lost-majority."
+      })
   void forceNewCluster(
       @Parameters(paramLabel = "DIRECTORY") Path directory,
       @Option(

@@ -34,14 +34,18 @@ final class Connection {
       names = "--url",
       required = true,
       paramLabel = "URL",
-      description = "A member's peer URL, or several, comma-separated.")
+      description = {
+        "A member's peer URL, or several, comma-separated.",
+        "With a secret or a client certificate, the tool dials http URLs only if one is given here. So while a cluster moves to https, include a member that still has an http URL."
+      })
   @Nullable PeerUrls urls;
 
   @Option(
       names = "--group",
       split = ",",
       paramLabel = "GROUP",
-      description = "The group on a host; for a backup, any number.")
+      description =
+          "On a host, the group for status, member list, transfer-leadership, reset-time or snapshot; for backup, any number of groups.")
   List<Long> groups = new ArrayList<>();
 
   @Mixin TlsOptions security = new TlsOptions();

@@ -103,8 +103,10 @@ final class GroupCommands {
   }
 
   @Command(
-      description =
-          "Found all groups that the cluster lacks, from groups.backup in the host's directory.")
+      description = {
+        "Found all groups that the cluster lacks, from groups.backup in the host's directory.",
+        "%nFirst copy the backup to groups.backup in the directory of the host at --url. A deleted group is restored only if you name it."
+      })
   void restore(
       @Mixin Connection to,
       @Parameters(
@@ -130,7 +132,12 @@ final class GroupCommands {
         result);
   }
 
-  @Command(name = "add-replica", description = "Give a group a replica on a further host.")
+  @Command(
+      name = "add-replica",
+      description = {
+        "Give a group a replica on a further host.",
+        "%nThis waits until the group has taken the change. It pins the group, so the hosts do not balance it until \"group unpin\"."
+      })
   void addReplica(
       @Mixin Connection to,
       @Parameters(paramLabel = "GROUP") long group,
@@ -141,7 +148,12 @@ final class GroupCommands {
     run(group, admin.addReplica(group, id), "has a replica on host " + id);
   }
 
-  @Command(name = "remove-replica", description = "Delete a group's replica on a host.")
+  @Command(
+      name = "remove-replica",
+      description = {
+        "Delete a group's replica on a host.",
+        "%nThis waits until the group has taken the change. It pins the group, so the hosts do not balance it until \"group unpin\"."
+      })
   void removeReplica(
       @Mixin Connection to,
       @Parameters(paramLabel = "GROUP") long group,
@@ -155,7 +167,10 @@ final class GroupCommands {
 
   @Command(
       name = "move-replica",
-      description = "Move a group's replica to a host that has none, and pin the group.")
+      description = {
+        "Move a group's replica to a host that has none, and pin the group.",
+        "%nThis waits until the group has taken the change. It pins the group, so the hosts do not balance it until \"group unpin\"."
+      })
   void moveReplica(
       @Mixin Connection to,
       @Parameters(paramLabel = "GROUP") long group,
@@ -169,8 +184,10 @@ final class GroupCommands {
   }
 
   @Command(
-      description =
-          "Make the replica at --url the only member of a group that has lost its majority for good.")
+      description = {
+        "Make the replica at --url the only member of a group that has lost its majority for good.",
+        "%nCommands that did not reach this replica are lost. The command is refused while a majority of the group runs."
+      })
   void force(
       @Mixin Connection to,
       @Parameters(paramLabel = "GROUP") long group,
@@ -190,8 +207,10 @@ final class GroupCommands {
 
   @Command(
       name = "force-all",
-      description =
-          "Force each group that has lost its majority for good, from its most advanced replica. Fails if a group has none.")
+      description = {
+        "Force each group that has lost its majority for good, from its most advanced replica. Fails if a group has none.",
+        "%nThis can lose commands; follow core/docs/runbooks-hosts.md#lost-majority."
+      })
   void forceAll(@Mixin Connection to) throws IOException {
     RaftAdmin admin = to.host();
     terminal.confirm(

@@ -34,7 +34,12 @@ final class HostCommands {
     this.terminal = terminal;
   }
 
-  @Command(description = "Move a host's replicas to the other hosts, and remove it.")
+  @Command(
+      description = {
+        "Move a host's replicas to the other hosts, and remove it.",
+        "%nThe command shows the replicas that are left, and their obstacles. After Ctrl-C, the replicas still leave: repeat the command, or run \"host cancel-removal\". If the catalog needs the vote of this host, first remove the hosts that are down.",
+        "%nThe command is refused if groups would have fewer replicas, unless you add --allow-fewer-replicas."
+      })
   void remove(
       @Mixin Connection to,
       @Parameters(paramLabel = "HOST") String host,
@@ -51,7 +56,11 @@ final class HostCommands {
     remove(admin, former, successors, admin.removeHost(former, allowFewerReplicas));
   }
 
-  @Command(description = "Move a host's replicas to one running host, and remove it.")
+  @Command(
+      description = {
+        "Move a host's replicas to one running host, and remove it.",
+        "%nThe command shows the replicas that are left, and their obstacles. After Ctrl-C, the replicas still leave: repeat the command, or run \"host cancel-removal\". If the catalog needs the vote of this host, first remove the hosts that are down."
+      })
   void replace(
       @Mixin Connection to,
       @Parameters(paramLabel = "HOST") String host,
@@ -63,7 +72,11 @@ final class HostCommands {
     remove(admin, former, "host " + successor, admin.replaceHost(former, successor));
   }
 
-  @Command(description = "Let a removed host join again at its next start.")
+  @Command(
+      description = {
+        "Let a removed host join again at its next start.",
+        "%nFor a host that is not removed, the command fails and lists the removed hosts."
+      })
   void admit(@Mixin Connection to, @Parameters(paramLabel = "HOST") String host)
       throws IOException {
     RaftAdmin admin = to.host();
@@ -76,8 +89,12 @@ final class HostCommands {
   }
 
   @Command(
-      description =
-          "Make the surviving hosts a new cluster, after the majority is lost for good. Start them first.")
+      description = {
+        "Make the surviving hosts a new cluster, after the majority is lost for good. Start them first.",
+        "%nThis can lose commands; follow core/docs/runbooks-hosts.md#lost-majority.",
+        "%nNothing changes if a survivor does not respond, if the survivors are a running majority of the catalog, or if one is in contact with a host that you have not named. A known host whose log hangs counts as lost.",
+        "%nIf you lose another survivor during the force, run \"status\" on each remaining one, and compare their cluster ids. If all show the same id, force again with that id. Otherwise stop the hosts that show the new id, and force the others with the old id. Keep the directories of the hosts that you stopped, because they may have the most advanced replicas."
+      })
   void force(
       @Mixin Connection to,
       @Option(

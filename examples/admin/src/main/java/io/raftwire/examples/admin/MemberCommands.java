@@ -32,7 +32,11 @@ final class MemberCommands {
         Reports.status(admin.members().blockOptional().orElseThrow(), admin.isHost(), false));
   }
 
-  @Command(description = "Add a member, which votes once it is started and has caught up.")
+  @Command(
+      description = {
+        "Add a member, which votes once it is started and has caught up.",
+        "%n\"member promote\" waits for that. A removed member needs this command before it can join again."
+      })
   void add(
       @Mixin Connection to,
       @Option(names = "--id", paramLabel = "ID", description = "Random by default.")

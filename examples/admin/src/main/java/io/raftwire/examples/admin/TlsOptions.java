@@ -37,7 +37,11 @@ final class TlsOptions {
       description = "The authority of the members' certificates.")
   @Nullable Path trustedCa;
 
-  @Option(names = "--cert", paramLabel = "PEM", description = "The client certificate.")
+  @Option(
+      names = "--cert",
+      paramLabel = "PEM",
+      description =
+          "The client certificate, which must name the address of this machine. Not with --secret-file.")
   @Nullable Path certificate;
 
   @Option(

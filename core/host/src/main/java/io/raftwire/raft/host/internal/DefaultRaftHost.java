@@ -84,7 +84,7 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
   private static final Logger log = LoggerFactory.getLogger(RaftHost.class);
 
   private static final String REMEDY =
-      "start this host with an empty directory; it then gets its replicas back (if the other hosts are no majority, see \"Lost hosts\" in the operations guide)";
+      "start this host with an empty directory; it then gets its replicas back (if the other hosts are no majority, see core/docs/runbooks-hosts.md#lost-majority)";
 
   // This keeps a status within one control response.
   private static final int MAX_REPORTED_GROUPS = 1000;

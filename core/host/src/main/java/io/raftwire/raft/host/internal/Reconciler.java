@@ -420,7 +420,7 @@ final class Reconciler implements Ticker.Target {
         .doOnNext(
             aside ->
                 log.warn(
-                    "{}: the replica of group {} is set aside in {}, because {} (see \"Lost hosts\" in the operations guide)",
+                    "{}: the replica of group {} is set aside in {}, because {} (see core/docs/runbooks-hosts.md#recover-a-group-from-an-old-directory)",
                     config,
                     group,
                     aside,

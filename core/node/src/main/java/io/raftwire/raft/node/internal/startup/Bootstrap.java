@@ -262,7 +262,7 @@ public final class Bootstrap {
         .doOnNext(
             living ->
                 finishFoundings(
-                    "cluster %s has a member at %s, which has contacted the initial members (expected: no living cluster; to join it, add that URL to initialMembers or join; without a majority, see \"Lost majority\" in the operations guide)"
+                    "cluster %s has a member at %s, which has contacted the initial members (expected: no living cluster; to join it, add that URL to initialMembers or join; without a majority, see core/docs/runbooks-node.md#lost-majority, or core/docs/runbooks-hosts.md#lost-majority for hosts)"
                         .formatted(living.cluster(), living.from())))
         .then(
             Mono.defer(

@@ -101,7 +101,7 @@ public final class ClockWatch {
   public void warnAhead(long aheadMillis) {
     timeWarnings.warn(
         log,
-        "{}: the replicated time is {} ms ahead of the clocks of a majority (expected: at most {} ms); if the clocks are right, run the admin tool's \"reset-time\", and see \"Wrong clocks\" in the operations guide",
+        "{}: the replicated time is {} ms ahead of the clocks of a majority (expected: at most {} ms); if the clocks are right, run the admin tool's \"reset-time\", and see core/docs/runbooks-node.md#wrong-clocks",
         config,
         aheadMillis,
         TOLERANCE_MILLIS);
