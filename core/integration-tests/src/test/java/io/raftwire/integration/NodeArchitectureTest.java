@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class NodeArchitectureTest {
   private static final String INTERNAL = "io.raftwire.raft.node.internal";
 
-  // As in core/README.md, from the lowest level up.
+  // As in the Javadoc of that package, from the lowest layer up.
   private static final List<String> LEVELS =
       List.of(
           ".concurrent",

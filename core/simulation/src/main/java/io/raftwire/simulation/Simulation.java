@@ -240,7 +240,7 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
    * The first failed check of a run.
    *
    * @param seed the run's seed
-   * @param message what was violated
+   * @param message what was violated. A name such as {@code 3.2} is the second start of member 3.
    * @param cause the exception that revealed it, if any
    */
   public record Violation(long seed, String message, @Nullable Throwable cause) {

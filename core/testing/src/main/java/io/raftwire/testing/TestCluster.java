@@ -244,8 +244,8 @@ public final class TestCluster<C, R extends @Nullable Object, S extends StateMac
 
   /**
    * Advances the replicated time, and waits until the leader has handled the deadlines that are
-   * due. A linearizable read on any member then sees their effects. If all members have been
-   * stopped or killed, it does not wait.
+   * due. A linearizable read on any member then sees their effects, and a watch may emit them a
+   * moment later. If all members have been stopped or killed, it does not wait.
    */
   public void advanceTime(Duration duration) {
     if (Objects.requireNonNull(duration, "duration").isNegative() || duration.toDays() > 365_000) {

@@ -45,6 +45,21 @@ import picocli.CommandLine.Option;
       ""
     },
     sortOptions = false,
+    footer =
+        """
+
+        Requires Go and openssl. The contender boringssl is Raftwire at both ends, with \
+        BoringSSL in place of the JDK's TLS. Without TLS, an endpoint admits any client that \
+        reaches its URL.
+
+        In ping-64, the sender has a thread of its own, so a round trip wakes four threads. In \
+        callback-64, it wakes two, and costs each side three system calls: to wait, to read \
+        and to write. In fsync-1g, the receiver appends to a log on its disk every \
+        millisecond. In the heartbeat rows, the heartbeats are 5 ms apart.
+
+        On two slow cores, the rows with 64 KiB need a --warmup of more than 30 s, and \
+        pipeline-64 needs more than a minute.
+        """,
     mixinStandardHelpOptions = true)
 final class Compare implements Callable<Integer> {
 

@@ -17,7 +17,7 @@ import picocli.CommandLine.TypeConversionException;
 /** The benchmark's command line. */
 @Command(
     name = "raftwire-bench",
-    description = "Benchmarks Raftwire against etcd.",
+    description = "Benchmarks Raftwire against other implementations, and runs its simulation.",
     subcommands = {
       Compare.class,
       NodeCommand.class,
@@ -28,6 +28,22 @@ import picocli.CommandLine.TypeConversionException;
       Replica.class,
       Simulate.class
     },
+    footer =
+        """
+
+        Raftwire runs as a user gets it: with a secret, the JDK's TLS, meters in a Prometheus \
+        registry, and default JVM options. Go's rafthttp and etcd have TLS too. SOFAJRaft, \
+        Ratis and Dragonboat keep their default, which is no TLS. The contender raftwire-plain \
+        is Raftwire without TLS, so its ports admit any client that reaches them.
+
+        SOFAJRaft and Ratis need a build with -Pcontenders. Keep --directory on a disk, \
+        because fsync costs nothing on tmpfs.
+
+        To compare two builds, run java with -Dbaseline=JAR, and add baseline to --contenders. \
+        That works in compare, node, client, groups and cold.
+
+        The results are in core/docs/benchmarks.md.
+        """,
     mixinStandardHelpOptions = true,
     version = "raftwire-bench on Java ${java.version}")
 public final class Main {

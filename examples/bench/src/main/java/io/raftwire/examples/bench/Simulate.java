@@ -19,6 +19,13 @@ import picocli.CommandLine.Spec;
     name = "simulate",
     description =
         "Runs the Raft node under simulated faults, and exits with 1 on a violation, or if 1,000 runs or more miss a probe.",
+    footer =
+        """
+
+        Prints how often each fault and rare state occurred, and how often the runs reached \
+        each probe. A probe marks a guard or a rare branch of the node. To replay a seed, pass \
+        it with --runs 1 --trace.
+        """,
     mixinStandardHelpOptions = true)
 final class Simulate implements Callable<Integer> {
 

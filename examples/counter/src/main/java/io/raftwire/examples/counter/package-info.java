@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-/** A replicated counter, the Raft node example in README.md. */
+/** A replicated counter: the smallest whole service on the node. */
 @NullMarked
 package io.raftwire.examples.counter;
 

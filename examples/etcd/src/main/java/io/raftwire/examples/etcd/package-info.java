@@ -3,6 +3,27 @@
 /**
  * An in-process etcd cluster for tests, and etcd's error codes.
  *
+ * <h2>The public API</h2>
+ *
+ * <ul>
+ *   <li>{@code EtcdCluster}, {@code EtcdExtension} and {@code server.Faults} are a cluster for
+ *       tests, its JUnit extension, and its fault injection.
+ *   <li>{@code server.EtcdServer} and {@code ServerConfig} are an embedded member and its settings.
+ *   <li>{@code server.EtcdReplica} and {@code ReplicaConfig} are a read-only replica of any etcd
+ *       cluster, and its settings.
+ *   <li>{@code server.AuthTokens} selects simple tokens or JWTs, for a member or a replica.
+ *   <li>{@code client.EtcdClient}, {@code rpc.client.GrpcChannel} and {@code GrpcClient} are a
+ *       client, in process or over the network.
+ *   <li>{@code rpc.client.RefusedException} reports a rejected call, {@code
+ *       server.ReplicaException} a replica that cannot serve, and {@code
+ *       store.backend.BackendException} a damaged store.
+ * </ul>
+ *
+ * <p>These classes use etcd's protobuf messages. Every other class is internal, even if it is
+ * {@code public} for another package.
+ *
+ * <h2>The layers</h2>
+ *
  * <p>Each package imports only from the rows below it, and the store and {@code rpc} do not know
  * each other. {@code ArchitectureTest} enforces that. The counterparts in etcd's {@code server/}
  * are in parentheses.
@@ -19,7 +40,7 @@
  * protocol              errors, the decoding of messages, and Go's quirks
  * </pre>
  *
- * <p>One put:
+ * <h2>The path of one put</h2>
  *
  * <ol>
  *   <li>{@code rpc.server.ApiServer} routes the HTTP/2 stream to {@code rpc.grpc.GrpcExchange},

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Enforces the layout and the public API that the README describes. */
+/** Enforces the layout and the public API that the root package's Javadoc describes. */
 @Tag("long")
 class ArchitectureTest {
 

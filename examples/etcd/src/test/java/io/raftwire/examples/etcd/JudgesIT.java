@@ -50,7 +50,10 @@ class JudgesIT {
 
   private static final int MAX_ATTEMPTS = 4;
 
-  /** The README explains why these tests are skipped. */
+  /**
+   * This test cannot pass. It reads a log that only Go's HTTP/2 implementation writes, and connects
+   * clients over Unix sockets, which this server does not support.
+   */
   private static final String SKIPPED = "^TestAuthority$";
 
   private static final Path LAUNCHER = Path.of("bin", "raftwire-etcd").toAbsolutePath();

@@ -65,7 +65,25 @@ import reactor.core.publisher.Mono;
       "",
       "The feed goes to standard output, everything else to standard error. Exit codes: 0"
           + " stopped, left, or --count reached; 1 failed; 2 invalid options; 3 removed from the"
-          + " cluster by another client."
+          + " cluster by another client.",
+      "",
+      "The feed may repeat some entries after the process was killed. It also shows rejected"
+          + " attempts to add a learner, because they are in the log. A snapshot line stands for"
+          + " entries that were compacted before they were printed. It names a file below"
+          + " DIR/snapshots, which etcdctl snapshot restore accepts. A later compaction deletes"
+          + " that file.",
+      "",
+      "A data directory belongs to one member of one cluster. Delete it before you join again, or"
+          + " join another cluster. etcd allows only one learner, unless its members run with a"
+          + " higher --max-learners. Do not promote the learner: it would count towards the quorum"
+          + " and vote, but never lead.",
+      "",
+      "With --serve, reads and watches wait until the replica has caught up once after its start,"
+          + " which needs a leader. If the cluster uses JWTs, pass --auth-token, or the replica"
+          + " refuses all of them. The replica does not serve etcd's corruption checks"
+          + " (/members/hashkv).",
+      "",
+      "--peer-crl-file applies to the peers, but not to --endpoints."
     })
 public final class Main implements Callable<Integer> {
 

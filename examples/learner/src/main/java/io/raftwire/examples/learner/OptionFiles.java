@@ -12,6 +12,10 @@ import java.util.List;
 /**
  * Expands option files, given as {@code @FILE}. Each line holds one option, and everything after
  * its name is the value, so a password may contain spaces and quotes.
+ *
+ * <p>Neither of picocli's formats can replace this one. Its simplified format refuses the line
+ * {@code --user root:secret}, and prints the password in the error. Its default format splits a
+ * password at a space, and silently truncates it at a {@code #}.
  */
 final class OptionFiles {
 

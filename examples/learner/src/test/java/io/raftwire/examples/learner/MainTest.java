@@ -201,6 +201,15 @@ class MainTest {
   }
 
   @Test
+  void aValueInAFileIsTakenLiterally() throws Exception {
+    Path file = directory.resolve("options");
+    Files.writeString(file, "--user root:a #b\r\n \r\n  --data-dir=C:\\new\r\n");
+
+    assertThat(OptionFiles.expand("@" + file))
+        .containsExactly("--user", "root:a #b", "--data-dir", "C:\\new");
+  }
+
+  @Test
   void optionsThatCannotBeReadAreNamed() {
     Result result = run("@" + directory);
 

@@ -25,7 +25,20 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
-/** One member of the lock service, and its HTTP API. Every member serves all requests. */
+/**
+ * One member of the lock service, and its HTTP API. Every member serves all requests.
+ *
+ * <p>The status 422 means that another owner holds the lock, or that the token no longer holds it.
+ * The client should then wait, or stop its work. 503 and 504 mean that the member has no leader or
+ * is stopping, and the client should retry on any member. After a 504, the request may have taken
+ * effect.
+ *
+ * <p>An owner that repeats its acquisition gets the lock that it already holds. So each client
+ * needs its own owner name, such as a UUID. Clients that wait are not served in order.
+ *
+ * <p>The service listens only on 127.0.0.1. For other addresses, its members need a secret, and its
+ * API needs authentication, such as the tokens of the ledger sample.
+ */
 @SpringBootApplication
 @RestController
 public class LockService {

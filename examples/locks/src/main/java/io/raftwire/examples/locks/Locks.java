@@ -23,7 +23,15 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.springframework.stereotype.Component;
 
-/** The replicated state: the locks that are held. A token is the position of its acquisition. */
+/**
+ * The replicated state: the locks that are held. Each expiry is a deadline, so the service needs no
+ * clock or thread of its own.
+ *
+ * <p>A token is the position of its acquisition. A restored or forced cluster continues beyond the
+ * positions of the cluster whose data it has, so the tokens keep growing. The exception is a backup
+ * that was taken before an earlier restore or force. If you restore such a backup, stop the former
+ * holders, and reset the highest token that each protected resource remembers.
+ */
 @Component
 class Locks implements StateMachine<Command, Lock> {
 

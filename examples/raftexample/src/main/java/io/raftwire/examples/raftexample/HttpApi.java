@@ -26,6 +26,20 @@ import reactor.netty.http.server.HttpServerResponse;
 /**
  * The clients' API (Go: {@code httpapi.go}). Unlike Go's, it acknowledges a write only after
  * applying it, and its reads are linearizable.
+ *
+ * <ul>
+ *   <li>{@code PUT /key} stores the body, which is UTF-8 of up to 16 MiB.
+ *   <li>{@code GET /key} returns the value, or 404.
+ *   <li>{@code POST /id} adds a member, whose peer URL is the body. Start that member with {@code
+ *       join}. If the quorum would need it, start it before this request.
+ *   <li>{@code DELETE /id} removes a member, which then exits.
+ * </ul>
+ *
+ * <p>204 means that the change is committed and applied. An invalid request gets 400, and never
+ * reaches the log. After a 503, the outcome is unknown.
+ *
+ * <p>The API does not authenticate its clients, so a Java member serves it only on loopback. Go's
+ * program serves it on all interfaces.
  */
 record HttpApi(RaftDriver raft, RaftLoop loop, KeyValueStore store, RaftHttpTransport transport) {
 

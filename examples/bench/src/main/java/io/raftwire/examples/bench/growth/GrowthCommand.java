@@ -28,6 +28,13 @@ import picocli.CommandLine.Option;
       ""
     },
     sortOptions = false,
+    footer =
+        """
+
+        The rows use real disks, and loopback without TLS. The defaults take about 25 minutes. \
+        On a busy machine, a row whose usual size runs only briefly can exceed the limit by \
+        chance.
+        """,
     mixinStandardHelpOptions = true)
 public final class GrowthCommand implements Callable<Integer> {
 

@@ -26,6 +26,22 @@ import picocli.CommandLine.Command;
       ""
     },
     sortOptions = false,
+    footer =
+        """
+
+        The method and the members are those of node; see its --help. The CPU time is that of \
+        both processes. The clients are:
+
+        raftwire: a RaftClient with the defaults and a secret. It is given one URL, finds the \
+        leader, and has a session that filters duplicates. A read is RaftGroup.read.
+
+        sofajraft: its Bolt RPC client, as in its counter example. It looks up the leader \
+        before each round, and neither retries nor filters duplicates. A read is an RPC to the \
+        leader, which calls readIndex.
+
+        ratis: RaftClient.async() over gRPC, which also keeps the commands in order. Its limit \
+        of 100 outstanding requests is lifted. A read is sendReadOnlyUnordered.
+        """,
     mixinStandardHelpOptions = true)
 public final class ClientCommand extends RoundsCommand {
 

@@ -33,6 +33,12 @@ import picocli.CommandLine.Option;
       ""
     },
     sortOptions = false,
+    footer =
+        """
+
+        The load begins once each host has started all its groups, and covers the groups that \
+        have a leader. The report has the time until that first command.
+        """,
     mixinStandardHelpOptions = true)
 public final class ColdCommand implements Callable<Integer> {
 

@@ -26,6 +26,32 @@ import picocli.CommandLine.Option;
       ""
     },
     sortOptions = false,
+    footer =
+        """
+
+        Rows, with commands of 128 bytes unless they name a size:
+          catch-up-128   one subscriber reads a backlog of 20,000 commands
+          catch-up-16k   one subscriber reads a backlog of 4,000 commands of 16 KiB
+          catch-up-many  100 subscribers read a backlog of 5,000 commands
+          live           one command is written whenever the subscriber has the previous one
+          live-1000      the same with 1,000 subscribers
+          batches-1000   the same with 1,000 subscribers, and 100 commands at a time
+          idle-stalled   writers beside feeds of their group that request no more events
+          idle-quiet     writers beside feeds with demand, on groups that get no commands
+
+        A delay runs from the proposal until the last subscriber has the event, so it includes \
+        the commit. The stalled feeds have taken one event, and have prefetched their next \
+        pages.
+
+        The ten clients share the subscribers. The first client also writes, with up to 256 \
+        commands in flight. Raftwire warms up for each row, and then short rounds alternate.
+
+        Raftwire's members and clients have the defaults, including feedRetention, and \
+        allowFeeds(true). etcd 3.7.1 runs from its embed package, with its Go client and the \
+        defaults. Its peers and clients use TLS with self-signed certificates, and gRPC has a \
+        port of its own. Each of its clients has one connection, to the leader. Its command is \
+        a put of one key.
+        """,
     mixinStandardHelpOptions = true)
 final class FeedCommand implements Callable<Integer> {
 

@@ -40,6 +40,38 @@ import picocli.CommandLine.Option;
       ""
     },
     sortOptions = false,
+    footer =
+        """
+
+        The threads and sockets are counted after the writes. The live heap is measured before \
+        them, after a full GC. The idle CPU time is measured once the leaders are stable and \
+        the JIT compilers have caught up.
+
+        The contenders run one after the other, because the idle groups of one would disturb \
+        the next. A failed proposal is reported and repeated, and its latency includes all \
+        attempts.
+
+        On two cores, 1,000 groups with default JVM options need a --warmup of about 540 s. \
+        Until its code is compiled, a Raftwire host refuses some of 32,000 writes in flight \
+        with OVERLOADED.
+
+        The contenders' settings differ from those of the node benchmark as follows:
+
+        raftwire has the defaults of RaftHost, with an election timeout of 1 s. raftwire-tuned \
+        adds the options of core/docs/deploy.md#jvm-options.
+
+        sofajraft has one RPC server and shared timers. Its write buffers have 8 MiB, because \
+        each group has its own RocksDB. Its election timeout is 5 s, which means fewer \
+        heartbeats. Its pipelining is off, because some groups stop replicating with it.
+
+        ratis has one server, and an election timeout of 5 s.
+
+        dragonboat (version 4, requires Go) has Pebble, and two shards each for execution, \
+        apply and log. A tick is 200 ms, with a heartbeat every 5 ticks and an election after \
+        25. It takes no snapshots, and its no-op sessions do not filter duplicates. A \
+        goroutine waits for each write. It is built without cgo, so its heap includes Pebble's \
+        write buffers.
+        """,
     mixinStandardHelpOptions = true)
 public final class GroupsCommand implements Callable<Integer> {
 

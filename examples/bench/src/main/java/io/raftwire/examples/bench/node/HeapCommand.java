@@ -24,6 +24,11 @@ import picocli.CommandLine.Option;
       ""
     },
     sortOptions = false,
+    footer =
+        """
+
+        With the default size, it needs 11 GiB of free disk space.
+        """,
     mixinStandardHelpOptions = true)
 final class HeapCommand implements Callable<Integer> {
 

@@ -23,6 +23,11 @@ import picocli.CommandLine.Option;
       ""
     },
     sortOptions = false,
+    footer =
+        """
+
+        With the default size, it needs 4 GiB of free disk space.
+        """,
     mixinStandardHelpOptions = true)
 final class SnapshotCommand implements Callable<Integer> {
 

@@ -75,7 +75,7 @@ final class ClusterCommand {
             %s
 
         examples/prometheus.yml scrapes the default ports.
-        metrics/transport/README.md has the dashboard.
+        core/docs/monitoring.md describes the dashboard.
 
         Ctrl-C stops it. Its data stays in %s.
         """

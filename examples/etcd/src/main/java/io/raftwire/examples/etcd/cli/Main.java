@@ -39,6 +39,85 @@ import reactor.core.Exceptions;
     sortOptions = false,
     showDefaultValues = true,
     usageHelpWidth = 100,
+    footer =
+        """
+
+        The launcher
+
+        The shell script bin/raftwire-etcd takes the same arguments as java -jar, and shortens \
+        the start. It replaces itself with java, so signals and systemd's Type=notify work.
+
+          JAVA_HOME            the JDK; default: java on the PATH
+          JAVA_OPTS            JVM options, which override those of the launcher
+          RAFTWIRE_ETCD_JAR    the jar; default: beside the script, or in ../target
+          RAFTWIRE_ETCD_CACHE  the archive's directory; default: ~/.cache/raftwire-etcd
+
+        The launcher loads the classes from a class data archive. The first start with a new \
+        jar or JDK creates the archive in the background, by briefly running two members on \
+        loopback. When you build an image, run "raftwire-etcd archive" instead. The archive's \
+        directory may be read-only, and an empty RAFTWIRE_ETCD_CACHE means no archive. The \
+        launcher ignores the directory if anyone but you and root can change it or one of its \
+        parents. The JVM ignores the archive with ZGC, or with a heap of 32 GiB or more.
+
+        The heap starts small, and shrinks when it can. Its maximum stays the JVM's default, \
+        which is a quarter of the machine's memory.
+
+        With one or two processors, the launcher enables only the quick JIT compiler. For a \
+        busy, long-lived member, add -XX:TieredStopAtLevel=4 to JAVA_OPTS. Always add it if \
+        the member logs the JDK as its TLS provider, as it does with --peer-auto-tls. Unlike \
+        the jar's BoringSSL, the JDK's TLS is very slow without the optimizing compiler.
+
+        Differences from etcd: access
+
+        - --client-cert-auth with a certificate needs --trusted-ca-file.
+        - With --peer-cert-file, --peer-key-file and --peer-trusted-ca-file, an http peer \
+        listen URL refuses requests without TLS. The member still dials the http URLs of its \
+        peers.
+        - --auto-tls and --peer-auto-tls cannot check clients. Together with a flag that \
+        requires client certificates, they work only on loopback.
+        - Once auth is enabled, the status page needs a login, except for its meters.
+        - A new data directory has mode 0700. An existing one keeps its mode, but its contents \
+        are private.
+        - Password checks take turns among client addresses and connections. At most 1,000 may \
+        wait for each connection.
+        - A WebSocket must come from an origin that --cors allows. The value * does not let \
+        another site use the cookie "token".
+        - --enable-grpc-gateway=false also hides the keys on the status page.
+        - With --client-cert-auth and auth enabled, the page's login refuses a certificate \
+        that has a common name. The JSON gateway does too, as in etcd.
+
+        Differences from etcd: operation
+
+        - After a start, client calls wait until the member has caught up, which needs a \
+        quorum. Health checks, /version and /metrics respond at once.
+        - A stopping member lets calls finish for at most the request timeout. It does not \
+        wait for endless streams.
+        - The store is verified at the start and on every read. Damage stops the member, with \
+        an error that names the file.
+        - --force-new-cluster keeps the member's whole log, and also commits the entries that \
+        were not known to be committed.
+        - As in etcd, lease checkpoints need --feature-gates=LeaseCheckpoint=true. Set it on \
+        all members or on none.
+        - On Windows, a member waits up to 10 s for readers before it defragments or restores \
+        its store, and then fails. Windows cannot move a file that SQLite has open.
+
+        Differences from etcd: requests
+
+        - The member refuses the requests on which etcd 3.7.1 panics: user and role names \
+        above 32,768 bytes, peer URLs that Go cannot parse, and a transaction that deletes a \
+        key with --from-key and then puts it with ignore_value or ignore_lease. A real etcd \
+        member of the same cluster still accepts them.
+        - An Alarm with an unknown action, on which etcd panics too, has no effect.
+        - Unknown protobuf fields are dropped.
+        - An HTTP/1.1 request should have fewer than 100 header fields. With more, the member \
+        may close the connection, and with 200 it does.
+        - Transactions nest 128 deep, as in etcd. A higher --max-txn-ops allows up to 300.
+        - A transaction with more than 1,000 operations or 16 range comparisons is \
+        authenticated before it is validated. Its comparisons may read 1 GiB or 6 million \
+        keys. These limits do not apply to the entries of other members.
+        - A client has 5 s to read a large response to a write.
+        - In the JSON gateway, a stream whose first request is malformed fails with 400.
+        """,
     mixinStandardHelpOptions = true)
 public final class Main {
 

@@ -131,7 +131,11 @@ public final class LearnerNode {
     return replica;
   }
 
-  /** Compares the replica with the members at these endpoints every few minutes, until it stops. */
+  /**
+   * Compares the replica's {@code HashKV} with that of the members at these endpoints every few
+   * minutes, until it stops. If most of them disagree with the replica, it replaces the replica's
+   * database with one of theirs.
+   */
   public ClusterCheck checkAgainst(EtcdApi api) {
     ClusterCheck check = new ClusterCheck(replica, api, lock.directory().resolve("replacement.db"));
     checks.add(check.periodically().subscribe());
