@@ -58,6 +58,16 @@ public interface ClientPort {
    * <pre>{@code
    * (principal, group, kind, request) -> !(request instanceof Credit)
    * }</pre>
+   *
+   * <p>Only the host that the client has reached calls its authorizer. A host to which the request
+   * is forwarded does not. The first host may run an older release, so if a new field needs a new
+   * permission, let the codec name an application version for that field.
+   *
+   * <p>A request is decoded on an apply thread before it is authorized. So even a denied principal
+   * can delay each turn of a state machine by one decoding, whose size {@code maxCommandBytes} and
+   * the codec's {@code maxRequestBytes} limit. Decoding runs your constructors. Check a collection's
+   * size there before you call {@code Set.copyOf} or {@code Map.copyOf}, which take quadratic time
+   * if the hash codes are equal.
    */
   @FunctionalInterface
   interface Authorizer {

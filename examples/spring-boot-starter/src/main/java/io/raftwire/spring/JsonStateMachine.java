@@ -24,7 +24,14 @@ import org.springframework.core.ResolvableType;
  * with the state, field by field, and fails if they differ. So that a test shows such a value, the
  * comparison also runs after the first, second, fourth, eighth and so on batch of commands, and
  * logs an error. Transient fields are not part of the state. A state may have 128 levels of
- * nesting.
+ * nesting. With more, every snapshot fails, so let {@code apply} limit the depth of a tree or a
+ * chain, or store its elements in a flat map by id.
+ *
+ * <p>The constructor refuses, for example, a field that is an {@code Object}, an interface without
+ * type information, a {@code TreeMap} that is declared as a {@code Map}, a set that is declared as
+ * a {@code Collection}, a concurrent collection that is declared as an ordinary one, a bounded
+ * queue, or a map in access order. A snapshot fails if the state has one mutable object in two
+ * places. Each error names the field.
  *
  * @param <C> the command type
  * @param <R> the result type

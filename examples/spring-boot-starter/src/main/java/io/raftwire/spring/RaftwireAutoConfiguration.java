@@ -48,6 +48,53 @@ import org.springframework.context.annotation.PropertySource;
 /**
  * Gives an application with a {@link StateMachine} bean a {@link RaftNode}, and one with a {@link
  * StateMachineFactory} bean a {@link RaftHost}. Without such a bean, it defines no beans.
+ *
+ * <h2>Properties</h2>
+ *
+ * <p>A missing, invalid or misspelled property fails the start with a message that names it. Spring
+ * ignores a misspelled environment variable or system property, however.
+ *
+ * <p>A secret on the command line or in a {@code -D} option fails the start, because the process
+ * list shows it. Errors never quote a secret. Actuator's {@code env} and {@code configprops} hide
+ * every value that has a secret's format, even with {@code show-values=always}. A heap dump
+ * contains the secret. To rotate a secret in an environment variable, list several, separated by
+ * commas.
+ *
+ * <p>An SSL bundle cannot apply revocation lists, so one in a PEM trust store fails the start. If a
+ * key store has several keys, the bundle's {@code key.alias} selects the one with which the member
+ * listens and dials. A bundle that lists its {@code ciphers} uses the JDK's TLS, even if BoringSSL
+ * is present. The member warns before the bundle's certificate expires.
+ *
+ * <p>To use one certificate authority for peers and clients, replace {@code raftwire.ssl-bundle}
+ * with a {@link RaftwireCustomizer}. Let it give the transport a {@code PeerTls.fromPem} with the
+ * members' {@code allowedCommonNames}.
+ *
+ * <h2>Codecs</h2>
+ *
+ * <p>A {@code Codec} bean encodes its type. Other types use {@code Json.command} or {@code
+ * Json.result}, which you can also call to get the same codecs for a simulation. They use Jackson 3
+ * even under Spring Boot 3.5, and then need {@code jackson-annotations} 2.21 or newer, as in Spring
+ * Boot 3.5.16. A stored class can use the annotations of {@code com.fasterxml.jackson.annotation}
+ * and {@code tools.jackson.databind}. It cannot use the {@code JsonNode} or the databind
+ * annotations of Jackson 2. Each member decodes a command by itself, so a constructor or a field's
+ * initializer must not use a clock or a random number.
+ *
+ * <h2>Groups</h2>
+ *
+ * <p>The hosts create the groups of {@code raftwire.groups} with up to three replicas each. A host
+ * is ready once it has tried to create them, and {@link RaftHost#isReady} is true. If too few hosts
+ * are live for a new group, the host logs that, becomes ready, and creates the group later. The
+ * hosts never create a group that a restored backup has omitted. They log a warning for it, and
+ * serve the other groups. You may obtain a group's handle in a bean's constructor, but its requests
+ * fail until the host has started.
+ *
+ * <h2>Restarting the context</h2>
+ *
+ * <p>After {@code context.stop()}, {@code context.start()} starts the member again on its
+ * directory, as Spring does around a CRaC checkpoint. The injected node or host keeps working, and
+ * so does a group's handle. Publishers and a host's replicas belong to one start, so obtain them
+ * again. The new node gets a new state machine from the bean's definition, so a {@code @Bean}
+ * method must return a new instance each time.
  */
 @AutoConfiguration(
     before = ApplicationAvailabilityAutoConfiguration.class,

@@ -25,7 +25,11 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 /**
  * Gives an application with the property {@code raftwire.client.urls} a {@link RaftClient}. Its
  * codecs follow from the type arguments with which it is injected, so it cannot be looked up with
- * {@code getBean}.
+ * {@code getBean}. Injection points with equal type arguments share one client.
+ *
+ * <p>The client closes with the context, so it is still open during the web server's graceful
+ * shutdown. If a response is one of its watches or feeds, complete that response on {@code
+ * ContextClosedEvent}.
  */
 @AutoConfiguration(after = RaftwireAutoConfiguration.class)
 @Conditional(RaftwireClientAutoConfiguration.OnUrls.class)

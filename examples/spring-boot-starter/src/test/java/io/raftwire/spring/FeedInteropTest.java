@@ -45,7 +45,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
 
-/** Runs the README's feed, its page and its configuration of HAProxy. */
+/** Runs the feed and the page of core/docs/spring.md, behind the manual's HAProxy. */
 @Tag("interop")
 @Timeout(600)
 class FeedInteropTest {
@@ -84,6 +84,7 @@ class FeedInteropTest {
   private final List<Integer> clientPorts = Fixtures.freePorts(3);
   private final List<String> peers = Stream.generate(Ports::freeUrl).limit(3).toList();
   private final int proxyPort = Ports.free();
+  private final int clientsProxyPort = Ports.free();
   private final int controlPort = Ports.free();
   private final Sinks.One<Boolean> enoughWrites = Sinks.one();
 
@@ -119,6 +120,11 @@ class FeedInteropTest {
 
       assertThat(send("POST", url(proxyPort, "/add/1")).statusCode()).isEqualTo(503);
       assertThat(requests).hasSize(1);
+      for (String path : List.of("/groups/0/commands", "/exchange")) {
+        requests.clear();
+        assertThat(send("POST", url(clientsProxyPort, path)).statusCode()).isEqualTo(503);
+        assertThat(requests).hasSize(1);
+      }
       for (String feed : List.of("/feed", "/groups/0/applied")) {
         requests.clear();
         assertThat(send("GET", url(proxyPort, feed)).statusCode()).isEqualTo(503);
@@ -380,7 +386,10 @@ class FeedInteropTest {
     if (!Files.isExecutable(installed)) {
       Program.require("haproxy", "haproxy");
     }
-    String config = blocks("haproxy").getFirst().replace("*:80", "127.0.0.1:" + proxyPort);
+    String config =
+        (blocks("clients.md", "haproxy").getFirst() + blocks("haproxy").getFirst())
+            .replace("*:2379", "127.0.0.1:" + clientsProxyPort)
+            .replace("*:80", "127.0.0.1:" + proxyPort);
     for (int i = 0; i < 3; i++) {
       config =
           config

@@ -24,14 +24,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
-/** The README's application in a directory, and the processes that run there. */
+/** The application of core/docs/spring.md in a directory, and the processes that run there. */
 final class ReadmeProject {
 
   static final HttpClient HTTP = HttpClient.newHttpClient();
 
   private static final String CLASS_PATH = System.getProperty("java.class.path");
   private static final List<String> CLASSES =
-      List.of("CounterApplication", "FeedController", "Jobs", "JobService", "CounterTest");
+      List.of("CounterApplication", "FeedController", "CounterTest", "Jobs", "JobService");
 
   private final Path directory;
   private final List<Process> processes = new ArrayList<>();
@@ -40,7 +40,7 @@ final class ReadmeProject {
     this.directory = directory;
   }
 
-  /** Writes the README's files, and compiles its Java. */
+  /** Writes the guide's files, and compiles the Java of both pages about the starter. */
   void compile() throws IOException {
     Files.writeString(directory.resolve("application.properties"), blocks("properties").getFirst());
     Path pages = Files.createDirectory(directory.resolve("static"));
@@ -125,9 +125,18 @@ final class ReadmeProject {
         BodyHandlers.ofString());
   }
 
+  /** Returns the blocks in a language from both pages about the starter, in their order. */
   static List<String> blocks(String language) throws IOException {
-    return Pattern.compile("(?ms)^```" + language + "\\R(.*?)^```")
-        .matcher(Files.readString(Path.of("README.md")))
+    return Stream.concat(
+            blocks("spring.md", language).stream(),
+            blocks("spring-operations.md", language).stream())
+        .toList();
+  }
+
+  /** Returns the blocks in a language from one page of the manual. */
+  static List<String> blocks(String page, String language) throws IOException {
+    return Pattern.compile("(?ms)^ *```" + language + "\\R(.*?)^ *```")
+        .matcher(Files.readString(Path.of("../../core/docs", page)))
         .results()
         .map(block -> block.group(1))
         .toList();

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles the README's Java, and runs its application as processes with its properties. */
+/** Compiles the Java of core/docs/spring.md, and runs it as processes with its properties. */
 @Tag("long")
 @Timeout(400)
 class ReadmeTest {
@@ -158,7 +158,7 @@ class ReadmeTest {
         .block();
   }
 
-  /** Expects a feed to resume on other members, and a position of another cluster to be gone. */
+  /** Expects a feed to resume on other members, and to refuse a foreign or impossible position. */
   private static void assertFeed(List<String> web) throws Exception {
     String start = send("GET", web.get(0) + "/start").body();
     assertThat(start).contains("\"value\":5");
@@ -173,6 +173,9 @@ class ReadmeTest {
             .header("Last-Event-ID", first.get(0).substring("id:".length()));
     assertThat(firstEvent(resumed).get(1)).matches("data: ?7");
     assertThat(send("GET", web.get(1) + "/feed?after=1000000000000").statusCode()).isEqualTo(410);
+    for (long after : List.of(-1L, Long.MAX_VALUE - 1, Long.MAX_VALUE)) {
+      assertThat(send("GET", web.get(1) + "/feed?after=" + after).statusCode()).isEqualTo(400);
+    }
   }
 
   private static List<String> firstEvent(HttpRequest.Builder request) throws Exception {

@@ -264,7 +264,7 @@ class SecretTest {
 
   @Test
   @SuppressWarnings("unchecked")
-  void aRunningClusterMovesToASecretInTheReadmesSteps() {
+  void aRunningClusterMovesToASecretInTheManualsSteps() {
     List<String> plain = List.of(freeUrl("http"), freeUrl("http"), freeUrl("http"));
     ConfigurableApplicationContext[] members = new ConfigurableApplicationContext[3];
     try {

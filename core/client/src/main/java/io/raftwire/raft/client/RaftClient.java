@@ -58,7 +58,12 @@ import reactor.util.context.Context;
  *
  * <p>A request fails with {@code OVERLOADED}, and is not sent, if the link is so busy that it would
  * wait for a third of the request timeout. So does a command while the pending ones take a quarter
- * of the heap.
+ * of the heap. The link also counts as busy if the client or the host pauses for that long during
+ * an upload of more than 256 KiB. {@link RaftGroup#proposeAll} slows its producer instead.
+ *
+ * <p>Subscribers run on an event loop, and must not block. Slow ones continue on a worker after 2
+ * ms. A timeout or a close is always signalled on a worker, so a subscriber that blocks there
+ * delays no other request.
  *
  * <p>A client stays with the first cluster that it has reached. A restored or forced cluster has a
  * new id and may have an older state, so it needs a new client.
@@ -342,6 +347,8 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
     /**
      * Sets whether the client also uses the URLs that the members advertise; by default it does.
      * Turn it off behind a load balancer or NAT, to keep the client to its {@link #urls}.
+     * With discovery, the client sends its token to each advertised https URL whose certificate it
+     * trusts.
      */
     public Builder<C, R, Q, V> discovery(boolean enabled) {
       this.discovery = enabled;
@@ -358,6 +365,11 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
      * timeout. Those within 5 ms or a quarter of the shortest count as equal, and among them it
      * prefers its {@link #urls}. If the nearest member fails, the client uses the next one. It
      * returns within about a request timeout after that member serves again.
+     *
+     * <p>A host without a replica of the group forwards the request to the leader. So if a region
+     * has several hosts, name those with the replicas in {@link #urls}. Under load, a linearizable
+     * query takes up to two round trips between the near member and the leader, whereas it takes
+     * one if it is sent to the leader.
      */
     public Builder<C, R, Q, V> readFromNearest(boolean enabled) {
       this.readFromNearest = enabled;

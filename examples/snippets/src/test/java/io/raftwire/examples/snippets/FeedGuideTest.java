@@ -41,7 +41,7 @@ import reactor.test.StepVerifier;
 import reactor.test.subscriber.TestSubscriber;
 import reactor.util.retry.Retry;
 
-/** Runs the feed and the near reads of the client's guide against nodes on real sockets. */
+/** Runs the code of core/docs/feeds.md, and the near reads of clients.md, on real sockets. */
 @Tag("long")
 @Timeout(300)
 class FeedGuideTest {
@@ -114,7 +114,7 @@ class FeedGuideTest {
     String lines =
         source.substring(source.indexOf("    Flux<Long> sums"), source.indexOf("    return sums"));
 
-    assertThat(Files.readString(Documents.ROOT.resolve("core/client/README.md")))
+    assertThat(Files.readString(Documents.ROOT.resolve("core/docs/feeds.md")))
         .containsIgnoringWhitespaces(lines);
   }
 

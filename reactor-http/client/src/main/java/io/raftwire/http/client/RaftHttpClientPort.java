@@ -59,14 +59,48 @@ import reactor.util.context.ContextView;
  * Builder#tls a secret or client certificates}, or an {@link Authenticator}. Without an {@link
  * ClientPort.Authorizer}, every client that passes those may read and write all groups.
  *
- * <p>A certificate that has expired, or that reloaded files no longer trust, loses its exchanges
- * and watches within about a second. Credentials that the authenticator no longer accepts lose
- * their watches within about 5 s. Exchanges and connections have a max age of about 10 minutes, at
- * which a {@code RaftClient} moves to a new one without failing a request or a watch.
+ * <h2>Credentials that change</h2>
+ *
+ * <p>A required certificate that has expired, or that reloaded files no longer trust, loses its
+ * exchanges and watches within about a second. Credentials that the authenticator no longer accepts
+ * lose their watches within about 5 s. Both are denied at the next HTTP request. The watches of an
+ * exchange must belong to the principal of its latest token. A {@code RaftClient} with renewed
+ * credentials continues on a new connection.
+ *
+ * <p>All other changes take effect at the max age, which is 9 to 11 minutes. They include the
+ * authorizer's rules for a running watch or feed, the contexts of {@link PeerTls#update}, and the
+ * expiry of an optional certificate. At that age, a {@code RaftClient} moves to a new exchange
+ * without failing a request or a watch, and any other connection is closed after its next request.
+ * A single watch terminates with {@code NOT_RUNNING}, unless it has neither a certificate nor an
+ * {@code Authorization} header. Such an anonymous watch is never checked again.
+ *
+ * <h2>What a client can learn and do</h2>
+ *
+ * <p>Every client that passes TLS learns the members' client URLs. Every authenticated client also
+ * learns which groups exist, with their leaders and indexes. It can wake an idle group, because
+ * closing a session needs no permission. Raftwire's errors show no paths and no peer URLs.
+ *
+ * <p>All anonymous clients share their request ids with each other and with the hosts' handles, and
+ * count as one principal for sessions. An authorized client can displace other principals' request
+ * ids once those are 30 s old, or fill the group's memory for ids so that new ones are refused. One
+ * pair of principals in 255 shares its capacity for sessions.
+ *
+ * <p>To keep web pages out, the port refuses a request with an {@code Origin} header or with the
+ * content type of a form.
+ *
+ * <h2>Limits</h2>
  *
  * <p>One principal gets at most three quarters of each limit, and several leave a part to the next
  * one. An anonymous connection counts as a principal of its own. At a limit, a request gets {@code
  * HOST_OVERLOADED}, and a {@code RaftClient} tries another host.
+ *
+ * <p>A forwarded request is charged to the host that forwards it. So a principal that may watch a
+ * group can fill the limits for forwarded requests on that group's hosts, through several others.
+ *
+ * <p>The port closes an exchange that leaves more than 256 refusals unread. All connections
+ * together may leave one refusal unread for each KiB of {@link Builder#memoryBytes}, and at least
+ * 512. Once they do, each connection may leave only 8. An exchange may use 64 sessions within 500
+ * ms. Until it has carried an authorized request, the port reads a flood of its frames slowly.
  *
  * <p>A load balancer may reuse a connection. So the connection counts as a new one after a request
  * of another principal, a health check or an invalid request.
@@ -426,7 +460,8 @@ public final class RaftHttpClientPort implements ClientPort {
     /**
      * Sets the bytes for pending requests, and for results and values that are not written yet. A
      * larger command is refused. A command with a larger result gets {@code RESULT_UNAVAILABLE}.
-     * The default is an eighth of the heap, and at least twice the largest command.
+     * The default is an eighth of the heap, and at least twice the largest command. Sessions and
+     * stored results count towards the memory of the node or the host instead.
      */
     public Builder memoryBytes(long bytes) {
       this.memoryBytes = positive("memoryBytes", bytes);

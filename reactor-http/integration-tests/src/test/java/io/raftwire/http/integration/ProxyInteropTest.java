@@ -58,8 +58,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Clients reach three hosts through nginx and HAProxy, with the configurations of the client
- * module's README.
+ * Clients reach three hosts through nginx and HAProxy, with the configurations of
+ * core/docs/clients.md.
  */
 @Tag("interop")
 @Timeout(180)
@@ -354,16 +354,16 @@ class ProxyInteropTest {
     return group;
   }
 
-  /** Returns the README's block in a language, with the addresses of this test. */
+  /** Returns the manual's block in a language, with the addresses of this test. */
   private static String documented(String language, String url, List<String> clients)
       throws IOException {
     Matcher block =
         Pattern.compile("(?s)```" + language + "\n(.*?)```")
-            .matcher(Files.readString(Path.of("../client/README.md")));
-    assertThat(block.find()).as("the README's block for %s", language).isTrue();
+            .matcher(Files.readString(Path.of("../../core/docs/clients.md")));
+    assertThat(block.find()).as("the manual's block for %s", language).isTrue();
     return block
         .group(1)
-        .replace("*:8080", address(url))
+        .replace("*:2379", address(url))
         .replace("a:2379", address(clients.get(0)))
         .replace("b:2379", address(clients.get(1)))
         .replace("c:2379", address(clients.get(2)));

@@ -34,7 +34,7 @@ import java.util.PrimitiveIterator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The bytes that the README specifies. A change to them needs a new media type. */
+/** The bytes of core/docs/client-protocol.md. A change to them needs a new media type. */
 class FramesTest {
 
   private static final String COMMAND =
