@@ -65,9 +65,9 @@ public interface ClientPort {
    *
    * <p>A request is decoded on an apply thread before it is authorized. So even a denied principal
    * can delay each turn of a state machine by one decoding, whose size {@code maxCommandBytes} and
-   * the codec's {@code maxRequestBytes} limit. Decoding runs your constructors. Check a collection's
-   * size there before you call {@code Set.copyOf} or {@code Map.copyOf}, which take quadratic time
-   * if the hash codes are equal.
+   * the codec's {@code maxRequestBytes} limit. Decoding runs your constructors. Check a
+   * collection's size there before you call {@code Set.copyOf} or {@code Map.copyOf}, which take
+   * quadratic time if the hash codes are equal.
    */
   @FunctionalInterface
   interface Authorizer {

@@ -15,8 +15,9 @@ import org.springframework.context.annotation.Import;
  * which it founds.
  *
  * <p>The member has an empty directory, which is deleted when the context closes, and a free port
- * on the loopback address, without TLS and without a client port. These settings override the application's. If the member
- * terminates, the JVM does not exit. Tests that share a context share its replicated state.
+ * on the loopback address, without TLS and without a client port. These settings override the
+ * application's. If the member terminates, the JVM does not exit. Tests that share a context share
+ * its replicated state.
  *
  * <p>If the context has one {@link java.time.InstantSource} bean, such as a {@link
  * java.time.Clock}, the replicated time follows it. So a test can advance the time instead of

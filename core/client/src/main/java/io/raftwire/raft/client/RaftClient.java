@@ -346,8 +346,8 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
 
     /**
      * Sets whether the client also uses the URLs that the members advertise; by default it does.
-     * Turn it off behind a load balancer or NAT, to keep the client to its {@link #urls}.
-     * With discovery, the client sends its token to each advertised https URL whose certificate it
+     * Turn it off behind a load balancer or NAT, to keep the client to its {@link #urls}. With
+     * discovery, the client sends its token to each advertised https URL whose certificate it
      * trusts.
      */
     public Builder<C, R, Q, V> discovery(boolean enabled) {

@@ -25,10 +25,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes the frames of an exchange; core/docs/client-protocol.md specifies them. A frame has a
- * header of 13 bytes: the length of its payload, its type, and the id of its request. Numbers are
- * big-endian. A {@code write} method writes all but the body, which it returns, so that a large one
- * can follow in parts.
+ * Encodes and decodes the frames of an exchange; core/docs/client-protocol.md specifies them. A
+ * frame has a header of 13 bytes: the length of its payload, its type, and the id of its request.
+ * Numbers are big-endian. A {@code write} method writes all but the body, which it returns, so that
+ * a large one can follow in parts.
  */
 final class Frames {
 
