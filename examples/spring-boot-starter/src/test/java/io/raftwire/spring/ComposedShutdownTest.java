@@ -6,8 +6,11 @@ import static io.raftwire.spring.Fixtures.eventually;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
+import io.raftwire.http.tls.PeerTls;
+import io.raftwire.http.tls.SecretFile;
 import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.testkit.Ports;
 import java.io.File;
@@ -56,7 +59,7 @@ import org.springframework.web.bind.annotation.RestController;
 import reactor.core.publisher.Mono;
 
 /**
- * Runs the shutdown of core/raft/README.md on one of three members of that guide's service. Every
+ * Runs the shutdown of core/docs/compose.md on one of three members of that guide's service. Every
  * timeout outlasts the test, so what completes has not waited for one, however slow the machine is.
  */
 @Tag("long")
@@ -104,6 +107,7 @@ class ComposedShutdownTest {
 
   @TempDir private static Path classes;
   private static URLClassLoader listening;
+  private static URLClassLoader withoutTls;
   private static URLClassLoader mounted;
 
   @TempDir private Path data;
@@ -130,12 +134,21 @@ class ComposedShutdownTest {
             "RaftDriver.builder(id, storage)",
             "RaftDriver.builder(id, storage).config(config -> config.electionTicks(36_000))");
     listening = compile("listening", tally);
+    // Spring's server has no TLS here, so neither has a cluster with a member on it.
+    tally = replace(tally, ".tls(tls)", "");
+    withoutTls = compile("withoutTls", tally);
     mounted = compile("mounted", replace(tally, ".listenUrls(url)", ".advertisedUrls(url)"));
+    SecretFile.create(secret());
+  }
+
+  private static Path secret() {
+    return classes.resolve("cluster.secret");
   }
 
   @AfterAll
   static void closeLoaders() throws IOException {
     listening.close();
+    withoutTls.close();
     mounted.close();
   }
 
@@ -190,14 +203,14 @@ class ComposedShutdownTest {
   @Test
   void aTakenPeerPortExitsTheProcess() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      founders.put(MemberId.of(1), PeerUrls.of("http://127.0.0.1:" + taken.getLocalPort()));
+      founders.put(MemberId.of(1), PeerUrls.of("https://127.0.0.1:" + taken.getLocalPort()));
       assertThat(runUntilExit()).contains("cannot listen on " + founders.get(MemberId.of(1)));
     }
   }
 
   @Test
   void aMemberThatFailsLaterExitsTheProcessAfterSpringsShutdown() throws Exception {
-    founders.put(MemberId.of(1), PeerUrls.of(Ports.freeUrl()));
+    founders.put(MemberId.of(1), PeerUrls.of("https://127.0.0.1:" + Ports.free()));
     assertThat(runUntilExit()).containsSubsequence("planted", "The beans are destroyed.");
   }
 
@@ -239,6 +252,7 @@ class ComposedShutdownTest {
       "--url=" + founders.get(MemberId.of(id)),
       "--founders=" + founders.entrySet().stream().map(Object::toString).collect(joining(",")),
       "--data=" + data.resolve("member-" + id),
+      "--secret-file=" + secret(),
       "--server.port=" + webPort,
       "--server.shutdown=graceful",
       "--spring.lifecycle.timeout-per-shutdown-phase=1h"
@@ -249,7 +263,7 @@ class ComposedShutdownTest {
   private void start(boolean shared, int inSpring) throws Exception {
     for (int id = 1; id <= 3; id++) {
       int port = shared && id == inSpring ? webPort : Ports.free();
-      founders.put(MemberId.of(id), PeerUrls.of("http://127.0.0.1:" + port));
+      founders.put(MemberId.of(id), PeerUrls.of((shared ? "http" : "https") + "://127.0.0.1:" + port));
     }
     for (MemberId id : founders.keySet()) {
       if (id.value() == inSpring) {
@@ -261,8 +275,8 @@ class ComposedShutdownTest {
         application.member = new Member(context.getBean("member"));
         members.add(application.member);
       } else {
-        Object[] arguments = {"test", id, founders.get(id), founders, data.resolve("member-" + id)};
-        Constructor<?> constructor = listening.loadClass("Tally").getDeclaredConstructors()[0];
+        Object[] arguments = {"test", id, founders.get(id), founders, data.resolve("member-" + id), PeerTls.fromSecret(secret()), new SimpleMeterRegistry()};
+        Constructor<?> constructor = (shared ? withoutTls : listening).loadClass("Tally").getDeclaredConstructors()[0];
         Member other = new Member(BeanUtils.instantiateClass(constructor, arguments));
         ReflectionTestUtils.<Mono<Void>>invokeMethod(other.tally(), "run").subscribe();
         others.add(other);
@@ -342,7 +356,7 @@ class ComposedShutdownTest {
 
   private static String block(String containing) throws IOException {
     return Pattern.compile("(?ms)^```java\\R(.*?)^```")
-        .matcher(Files.readString(Path.of("../../core/raft/README.md")))
+        .matcher(Files.readString(Path.of("../../core/docs/compose.md")))
         .results()
         .map(block -> block.group(1))
         .filter(code -> code.contains(containing))

@@ -290,7 +290,7 @@ public enum RaftwireMeter implements DocumentedMeter {
       "The peer's clock minus this member's; absent without a round-trip time",
       LOCAL_ID,
       PEER),
-  /** Requests at the client port. */
+  /** Requests at the client port, except those that a client cancels before the first response. */
   CLIENT_REQUESTS(
       "raftwire.client.requests",
       COUNTER,
@@ -298,14 +298,20 @@ public enum RaftwireMeter implements DocumentedMeter {
       "Commands, queries, watches and feeds to which the client port has responded, by status",
       KIND,
       STATUS),
-  /** What the client port uses. */
+  /**
+   * What the client port uses: the {@code connections} that have carried an authorized request, the
+   * running {@code watches}, and the {@code bytes} of pending requests and unwritten responses.
+   */
   CLIENT_USED(
       "raftwire.client.used",
       GAUGE,
       "",
       "Connections, watches or bytes that the client port currently holds",
       RESOURCE),
-  /** What the client port may use. */
+  /**
+   * What the client port may use, before it sends clients to another host. The query {@code
+   * raftwire_client_used / raftwire_client_limit} returns the used share.
+   */
   CLIENT_LIMIT(
       "raftwire.client.limit",
       GAUGE,

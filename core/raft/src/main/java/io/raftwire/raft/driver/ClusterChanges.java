@@ -41,12 +41,22 @@ public final class ClusterChanges {
     return change(ConfChangeAddLearnerNode, id, urls.toString());
   }
 
-  /** Gives a member new URLs. */
+  /**
+   * Gives a member new URLs. If a majority has moved, this change cannot commit, so pass the new
+   * URLs to {@link RaftDriver.Builder#peerUrls} on each member.
+   */
   public static ConfChange update(MemberId id, PeerUrls urls) {
     return change(ConfChangeUpdateNode, id, urls.toString());
   }
 
-  /** Removes a member. Its id cannot be added again. */
+  /**
+   * Removes a member. Its id cannot be added again. The removal of the leader may cause an
+   * election, so call {@link RaftDriver#transferLeadership()} on the member first.
+   *
+   * <p>The removed member fails with a {@code MemberRemovedException} when a remaining voter
+   * refuses its messages. Do not stop it earlier. If the leader dies before the others have learned
+   * of the removal, they may need the removed member's vote to elect a new leader.
+   */
   public static ConfChange remove(MemberId id) {
     return change(ConfChangeRemoveNode, id, "");
   }

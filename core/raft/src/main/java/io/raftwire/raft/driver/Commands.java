@@ -48,6 +48,8 @@ public final class Commands<C, R> {
      * on the subscribing thread, and again in each member's apply stage. A failure there stops that
      * stage with an {@link UpgradeRequiredException}, so the outcome must depend only on the bytes,
      * and each release must accept all that the earlier ones did.
+     *
+     * <p>With Jackson, a decoder is {@code bytes -> mapper.readValue(bytes.newInput(), Order.class)}.
      */
     C decode(ByteString command) throws Exception;
   }

@@ -65,7 +65,13 @@ import reactor.core.scheduler.Scheduler;
  * {@link #found} a cluster. {@link Commands} returns the results of commands, and {@link #query}
  * reads the state. Each request waits for a leader. A member that has started empty may have lost
  * its log. So it completes no quorum until it has voted in the founding election, or has caught up
- * while enough other voters run.
+ * while at least half of the voters run with their logs. The cluster therefore waits for a member
+ * that has the acknowledged writes, and logs why; see {@link #forceVoting}. The rule also covers a
+ * new member, a founder that starts late, and a member that restarts with a {@code MemoryStorage}.
+ *
+ * <p>Give a member that has lost its log a new id. Under its old id it does no harm, but it stops
+ * if the leader remembers its acknowledgements. Never start a member from an older copy of its log,
+ * which it cannot detect.
  *
  * <p><b>Threads.</b> All methods may be called from any thread, and none blocks. Each {@code Mono}
  * is cold. Each subscription is one request, except that all those of {@link #propose} share one.
@@ -544,7 +550,8 @@ public final class RaftDriver implements Raft {
 
     /**
      * Sets how many entries before a snapshot stay in the log, so that a member that was briefly
-     * away needs no snapshot. Fewer stay if they exceed the storage's limit in bytes. Default:
+     * away needs no snapshot. Those that a responding member still needs stay too. Both are kept
+     * only until the next start. Fewer stay if they exceed the storage's limit in bytes. Default:
      * 5,000, as in etcd.
      *
      * @throws IllegalArgumentException if it is negative

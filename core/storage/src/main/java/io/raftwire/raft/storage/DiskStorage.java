@@ -61,6 +61,16 @@ import reactor.core.scheduler.Scheduler;
  * cold. A write runs on a worker thread of Raftwire, and a cancellation never interrupts it. A
  * write fails with an {@link IOException} if the disk fails. If that was a write of the log, all
  * later ones fail too, and the member must stop.
+ *
+ * <p>Every record and snapshot has a checksum. To replace a member whose directory is damaged,
+ * remove it from the cluster, and add a member with a new id.
+ *
+ * <p><b>The lock.</b> The directory is locked until this storage is closed or the process exits,
+ * even if the application reads or copies the files. A killed process leaves nothing to clean up,
+ * and a copy of the directory is not locked. If another user's process may hold the directory,
+ * {@link #open()} fails, and names the file to delete once that process is gone. This needs Linux,
+ * a volume without {@code noexec}, and all processes on one machine. Elsewhere, an application that
+ * has read {@code raft.lock} keeps out only the processes that can see its process id.
  */
 public final class DiskStorage implements FileBackedStorage, ManagedStorage {
 
@@ -336,7 +346,8 @@ public final class DiskStorage implements FileBackedStorage, ManagedStorage {
    * 256 MiB.
    *
    * @param writer writes the state as of the checkpoint, on a worker thread. It may write a later
-   *     state if that includes its applied index, by which the application skips commands.
+   *     state if that includes its applied index, by which the application skips commands. With
+   *     SQLite in WAL mode, it can run {@code VACUUM INTO} on a connection of its own.
    * @return completes when the snapshot is durable. It keeps the present snapshot unless the
    *     checkpoint is later. Fails with an {@link IOException} if the writer fails, which leaves
    *     the storage as it was. After a cancellation, a writer that has begun runs on.

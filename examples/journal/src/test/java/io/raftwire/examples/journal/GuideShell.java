@@ -15,19 +15,24 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A Bash that runs the commands of the operations guide, on free ports and without the jars, which
+ * A Bash that runs the commands of the runbooks, on free ports and without the jars, which
  * do not exist before the package phase. The variable {@code jar} leads the members' class path.
  */
 final class GuideShell implements AutoCloseable {
 
   static final int MAX_ID = 8;
 
-  private static final Path GUIDE = Path.of("../../core/raft/OPERATIONS.md");
+  private static final Path GUIDE = Path.of("../../core/docs/runbooks-composed.md");
+  private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```sh\n(.*?)^ *```");
   private static final String JAVA =
       "\"$JAVA\" -Xmx96m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-PrintWarnings"
           + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote ";
@@ -61,13 +66,16 @@ final class GuideShell implements AutoCloseable {
     return ports.map(String::valueOf).collect(joining(" "));
   }
 
-  /** Returns the guide's blocks of commands, in their order. */
-  static List<String> blocks() throws IOException {
-    return Pattern.compile("(?ms)^```sh\n(.*?)^```")
-        .matcher(Files.readString(GUIDE))
-        .results()
-        .map(block -> block.group(1))
-        .toList();
+  /** Returns the blocks of commands in each section that has any, in the order of the page. */
+  static Map<String, List<String>> blocksByHeading() throws IOException {
+    Map<String, List<String>> blocks = new LinkedHashMap<>();
+    for (String section : Files.readString(GUIDE).split("(?m)^#+ ", -1)) {
+      for (MatchResult block : BLOCK.matcher(section).results().toList()) {
+        String heading = section.substring(0, section.indexOf('\n'));
+        blocks.computeIfAbsent(heading, _ -> new ArrayList<>()).add(block.group(1));
+      }
+    }
+    return blocks;
   }
 
   /** Runs commands, and asserts that each succeeds. */
@@ -77,7 +85,7 @@ final class GuideShell implements AutoCloseable {
             .replaceAll("7([12])0(\\d|\\$\\w)", "\\${ports$1[$2]}")
             .replace(
                 "java -jar $jar",
-                ">>$n.log 2>&1 " + JAVA + "-cp \"$jar:$CLASSPATH\" " + Main.class.getName())
+                JAVA + "-cp \"$jar:$CLASSPATH\" " + Main.class.getName())
             .replace(
                 "java -jar examples/admin/target/raftwire-admin.jar",
                 JAVA + "io.raftwire.examples.admin.AdminTool");
@@ -92,7 +100,7 @@ final class GuideShell implements AutoCloseable {
   }
 
   String output(int id) throws IOException {
-    return Files.readString(directory.resolve(id + ".log"));
+    return Files.readString(directory.resolve("journal-" + id + ".log"));
   }
 
   /** Kills all processes, and prints their logs. */

@@ -14,8 +14,8 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows core/raft/OPERATIONS.md, while a thread for each id writes to that member. */
+/** Follows core/docs/runbooks-composed.md, while a thread for each id writes to that member. */
 @Tag("long")
 @Timeout(900)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the guide is written for Bash")
@@ -76,19 +76,23 @@ class OperationsGuideTest {
 
   @Test
   void aJournalIsUpgradedRepairedAndRestored() throws IOException {
-    Iterator<String> guide = GuideShell.blocks().iterator();
-    shell.run(guide.next());
+    Map<String, List<String>> guide = GuideShell.blocksByHeading();
+    shell.run(script(guide.remove("A practice cluster")));
     List<Future<?>> writers =
         IntStream.rangeClosed(1, GuideShell.MAX_ID).mapToObj(this::startWriter).toList();
     assertLines(1, 2, 3);
 
-    upgradeAndUseTheNewCommandTooEarly(guide.next());
-    replaceALostDisk(guide.next());
-    loseTheMajority(guide.next());
-    backUpAndRestore(guide.next(), guide.next());
+    upgradeAndUseTheNewCommandTooEarly(script(guide.remove("Upgrade")));
+    replaceALostDisk(script(guide.remove("Replace a lost disk")));
+    loseTheMajority(script(guide.remove("Lost majority")));
+    backUpAndRestore(script(guide.remove("Back up")), script(guide.remove("Restore")));
 
-    assertThat(guide).isExhausted();
+    assertThat(guide).isEmpty();
     assertThat(writers).noneMatch(Future::isDone);
+  }
+
+  private static String script(List<String> blocks) {
+    return String.join("", blocks);
   }
 
   private void upgradeAndUseTheNewCommandTooEarly(String upgrade) throws IOException {

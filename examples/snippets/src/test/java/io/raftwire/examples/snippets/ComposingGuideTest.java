@@ -7,43 +7,55 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.http.tls.SecretFile;
 import io.raftwire.testkit.Ports;
-import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PrintStream;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the code of core/raft/README.md. The starter's tests run its block for Spring. */
+/**
+ * Runs the code of core/docs/compose.md, with the steps for Prometheus of monitoring.md. The
+ * starter's tests run the blocks for Spring.
+ */
 @Tag("long")
 @Timeout(600)
 class ComposingGuideTest {
 
-  private static final Pattern BLOCK = Pattern.compile("(?ms)^```java\n(.*?)^```");
+  private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```java\n(.*?)^ *```");
 
-  private final List<String> blocks =
-      BLOCK
-          .matcher(Files.readString(Documents.ROOT.resolve("core/raft/README.md")))
-          .results()
-          .map(block -> block.group(1))
-          .toList();
+  private final String page = Files.readString(Documents.ROOT.resolve("core/docs/compose.md"));
+  private final String monitoring =
+      Files.readString(Documents.ROOT.resolve("core/docs/monitoring.md"));
+  private final List<String> blocks = find(BLOCK, page);
+  private final List<Path> sources = new ArrayList<>();
 
   @TempDir private Path directory;
 
   ComposingGuideTest() throws IOException {}
 
+  private static List<String> find(Pattern pattern, String text) {
+    return pattern.matcher(text).results().map(match -> match.group(1)).toList();
+  }
+
   private String block(String text) {
+    return first(blocks, text);
+  }
+
+  private static String first(List<String> blocks, String text) {
     return blocks.stream().filter(block -> block.contains(text)).findFirst().orElseThrow();
   }
 
@@ -60,6 +72,7 @@ class ComposingGuideTest {
     assertThat(blocks)
         .containsExactly(
             block("class Tally"),
+            block("class Main"),
             block("lines.applied"),
             block("addLearner"),
             block("class Member"),
@@ -67,41 +80,82 @@ class ComposingGuideTest {
             block("VirtualTimeScheduler"));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void eachRunOfTheProgramAddsToTheSum(boolean withSecret) throws Exception {
-    String data = directory.resolve("tally-").toString().replace('\\', '/');
-    String program = block("class Tally").replace("\"tally-", '"' + data);
-    for (int id = 1; id <= 3; id++) {
-      program = program.replace("http://127.0.0.1:700" + id, Ports.freeUrl());
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the commands are written for Bash")
+  void theCommandsPrintWhatThePageSaysAndARestartKeepsTheSum() throws Exception {
+    compile("Tally", block("class Tally"));
+    compile("Main", block("class Main"));
+    String commands = commandsForOneMachine();
+    String restart = commands.replaceAll("(?m)^.*/init\n", "");
+    String invalid = "curl -s -o /dev/null -w '%{http_code}\\n' -X POST 127.0.0.1:8082/add/x\n";
+    String dashboard = "curl -fsL -o /dev/null 127.0.0.1:8081/dashboard\n";
+
+    assertThat(page).contains("print `founded`, `READY`, `5` and `5`");
+    assertThat(bash(commands + invalid + dashboard + "kill $(jobs -p); wait\n" + restart))
+        .containsExactly("founded", "READY", "5", "5", "400", "READY", "10", "10");
+  }
+
+  @Test
+  @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the commands are written for Bash")
+  void theStepsForPrometheusServeTheBytesOfEachLink() throws Exception {
+    List<String> edit = find(Pattern.compile("`((?:new Simple|Metrics\\.serve).*?)`"), monitoring);
+    String arguments = find(Pattern.compile("append `(.*?)`"), monitoring).getFirst();
+    String meter = find(Pattern.compile("rate\\((\\w+)"), monitoring).getFirst();
+    compile("Tally", block("class Tally"));
+    compile("Metrics", first(find(BLOCK, monitoring), "class Metrics"));
+    compile("Main", block("class Main").replace(edit.get(0), edit.get(1)));
+
+    List<String> output =
+        bash(
+            commandsForOneMachine().replace("808$n", "808$n " + arguments)
+                + "curl -si 127.0.0.1:9101/metrics\n");
+
+    assertThat(output)
+        .anyMatch(line -> line.matches("(?i)content-type: text/plain; version=0.0.4.*"))
+        .anyMatch(line -> line.matches(meter + "\\{.*local=\"1\",peer=\"2\"} [1-9].*"));
+  }
+
+  private String commandsForOneMachine() {
+    return first(find(Pattern.compile("(?ms)^```sh\n(.*?)^```"), page), "for n in 1 2 3");
+  }
+
+  /** Runs commands on free ports and with this class path, and returns their output. */
+  private List<String> bash(String commands) throws Exception {
+    SecretFile.create(directory.resolve("cluster.secret"));
+    StringBuilder script = new StringBuilder("set -e\ntrap 'kill -9 $(jobs -p)' EXIT\n");
+    for (String prefix : List.of("700", "808", "910")) {
+      script.append("p%s=(0 %d %d %d)\n".formatted(prefix, Ports.free(), Ports.free(), Ports.free()));
     }
-    if (withSecret) {
-      SecretFile.create(Path.of(data + "secret"));
-      program =
-          program
-              .replace("// Between machines: ", "")
-              .replace("cluster.secret", data + "secret")
-              .replace("http://", "https://");
-    }
-    ByteArrayOutputStream output = new ByteArrayOutputStream();
-    PrintStream console = System.out;
-    System.setOut(new PrintStream(output, true, UTF_8));
+    script.append(
+        commands
+            .replaceAll("(700|808|910)(\\d|\\$n)", "\\${p$1[$2]}")
+            .replace("java -cp 'target/*'", "\"$JAVA\" -XX:TieredStopAtLevel=1"));
+    Path output = directory.resolve("output");
+    ProcessBuilder builder =
+        new ProcessBuilder("bash", "-c", script.toString())
+            .directory(directory.toFile())
+            .redirectOutput(output.toFile())
+            .redirectError(ProcessBuilder.Redirect.DISCARD);
+    builder.environment().put("CLASSPATH", classPath());
+    builder.environment().put("JAVA", System.getProperty("java.home") + "/bin/java");
+    Process bash = builder.start();
     try {
-      run("Tally", program, "init");
-      run("Tally", program);
+      assertThat(bash.waitFor()).as("the exit status").isZero();
+      return Files.readAllLines(output);
     } finally {
-      System.setOut(console);
-      console.print(output.toString(UTF_8));
+      bash.descendants().forEach(ProcessHandle::destroyForcibly);
+      bash.destroyForcibly();
+      for (int id = 1; id <= 3; id++) {
+        Path log = directory.resolve(id + ".log");
+        System.out.println(Files.exists(log) ? Files.readString(log) : "no " + log);
+      }
     }
-    assertThat(output.toString(UTF_8).lines()).containsSubsequence("5", "10");
   }
 
   @Test
   void theServiceHasAtMostSixtyCodeLines() {
-    String service =
-        code(block("class Tally")).replaceAll("(?ms)^  public static void main.*?^  }", "");
     assertThat(
-            service
+            code(block("class Tally"))
                 .lines()
                 .map(String::strip)
                 .filter(line -> !line.isEmpty() && !line.startsWith("/")))
@@ -130,11 +184,11 @@ class ComposingGuideTest {
         block("class Tally")
             .replace("raft, Tally::decode)", "raft, Tally::decode, Duration.ofHours(1))")
             .replace(
-                "public class Tally {", "class Tally {" + code(changes).replace("private ", ""));
+                "public class Tally {", "class Tally {" + code(changes));
     assertThat(service).contains("Duration.ofHours(1)");
     try (InputStream in = getClass().getResourceAsStream("TallyScenario.txt")) {
       String scenario = new String(in.readAllBytes(), UTF_8);
-      String source = imports(scenario) + imports(changes) + service + code(scenario);
+      String source = imports(scenario) + service + code(scenario);
       run("TallyScenario", source, directory.toString(), name);
     }
   }
@@ -157,11 +211,20 @@ class ComposingGuideTest {
             + "}}");
   }
 
-  private void run(String name, String source, String... args) throws Exception {
+  private String classPath() {
+    return directory + File.pathSeparator + System.getProperty("java.class.path");
+  }
+
+  private void compile(String name, String source) throws IOException {
     Path file = Files.writeString(directory.resolve(name + ".java"), source);
-    assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", "" + file))
-        .isZero();
-    assertThat(InternalApiUses.inFiles(List.of(file))).isEmpty();
+    sources.add(file);
+    String[] arguments = {"-proc:none", "-cp", classPath(), file.toString()};
+    assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments)).isZero();
+    assertThat(InternalApiUses.inFiles(sources)).isEmpty();
+  }
+
+  private void run(String name, String source, String... args) throws Exception {
+    compile(name, source);
     try (URLClassLoader loader = new URLClassLoader(new URL[] {directory.toUri().toURL()})) {
       loader.loadClass(name).getMethod("main", String[].class).invoke(null, (Object) args);
     }

@@ -29,6 +29,8 @@ class DriverRunbooksTest {
 
   private static final Path ROOT = Path.of("../..");
   private static final Path ALERTS = Path.of("src/main/resources/META-INF/raftwire/alerts.yml");
+  private static final String TRANSPORT_SETTINGS =
+      "reactor-http/base/src/main/java/io/raftwire/http/config/RaftHttpConfig.java";
   private static final String METER = "\\b((?:raftwire|etcd)_\\w+)";
 
   private static final List<String> METERS =
@@ -55,11 +57,11 @@ class DriverRunbooksTest {
 
   @Test
   void aDriverFiresTheAlertsOfTheTransportAndTwoOfTheNode() throws IOException {
-    String documented = Files.readString(Path.of("README.md")).split("\n## Alerts\n", 2)[1];
+    String documented = Files.readString(ROOT.resolve("core/docs/alerts.md")).split("\n## Nodes and hosts\n", 2)[0];
     assertThat(alerts())
         .contains("RaftwirePeerInactive", "RaftwireNotReady", "RaftwireFollowerLagging")
         .containsExactlyInAnyOrderElementsOf(
-            find("`(Raftwire\\w+)`", documented.split("\n## ", 2)[0]));
+            find("\n### (\\w+)", documented));
   }
 
   @ParameterizedTest
@@ -69,7 +71,7 @@ class DriverRunbooksTest {
     String guide = Files.readString(ROOT.resolve(find("runbook: \"(.*)#", rule).get(0)));
     String runbook = find("(?s)\n### " + alert + "\n(.*?)(?:\n#|$)", guide).get(0);
     String description = find("description: \"(.*)\"", rule).get(0);
-    String settings = Files.readString(ROOT.resolve("reactor-http/base/README.md"));
+    String settings = Files.readString(ROOT.resolve(TRANSPORT_SETTINGS));
     List<String> anchors = alerts().map(name -> "#" + name.toLowerCase(Locale.ROOT)).toList();
 
     for (String sentence : (description + "\n" + runbook).split("(?<=\\.)\\s+", -1)) {
@@ -78,14 +80,14 @@ class DriverRunbooksTest {
       }
       assertThat(sentence).doesNotContainPattern("admin (?!status --watch)");
       assertThat(find(METER, sentence)).allMatch(DriverRunbooksTest::isPublished);
-      assertThat(find("(`[a-z]+[A-Z]\\w*`)", sentence)).allMatch(settings::contains);
-      if (!sentence.contains("](../raft/OPERATIONS.md#")) {
+      assertThat(find("`([a-z]+[A-Z]\\w*)`", sentence)).allMatch(name -> settings.contains("public Builder " + name + "("));
+      if (!sentence.contains("](runbooks-composed.md#")) {
         assertThat(find("]\\((.*?)\\)", sentence))
             .as(sentence)
             .allMatch(
                 link ->
                     anchors.contains(link)
-                        || link.matches("\\.\\./\\.\\./(reactor-http|metrics/transport)/.*"));
+                        || link.matches("(transport|security|troubleshooting|monitoring|settings)\\.md.*"));
       }
     }
   }

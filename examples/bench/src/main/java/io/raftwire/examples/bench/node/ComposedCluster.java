@@ -29,7 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import reactor.core.publisher.Mono;
 
-/** A service that is composed as core/raft/README.md shows, with the default settings. */
+/** A service that is composed as core/docs/compose.md shows, with the default settings. */
 final class ComposedCluster implements Cluster {
 
   private static final int SNAPSHOT_INTERVAL = 100_000;
