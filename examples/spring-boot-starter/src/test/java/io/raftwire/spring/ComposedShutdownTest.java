@@ -263,7 +263,8 @@ class ComposedShutdownTest {
   private void start(boolean shared, int inSpring) throws Exception {
     for (int id = 1; id <= 3; id++) {
       int port = shared && id == inSpring ? webPort : Ports.free();
-      founders.put(MemberId.of(id), PeerUrls.of((shared ? "http" : "https") + "://127.0.0.1:" + port));
+      founders.put(
+          MemberId.of(id), PeerUrls.of((shared ? "http" : "https") + "://127.0.0.1:" + port));
     }
     for (MemberId id : founders.keySet()) {
       if (id.value() == inSpring) {
@@ -275,8 +276,17 @@ class ComposedShutdownTest {
         application.member = new Member(context.getBean("member"));
         members.add(application.member);
       } else {
-        Object[] arguments = {"test", id, founders.get(id), founders, data.resolve("member-" + id), PeerTls.fromSecret(secret()), new SimpleMeterRegistry()};
-        Constructor<?> constructor = (shared ? withoutTls : listening).loadClass("Tally").getDeclaredConstructors()[0];
+        Object[] arguments = {
+          "test",
+          id,
+          founders.get(id),
+          founders,
+          data.resolve("member-" + id),
+          PeerTls.fromSecret(secret()),
+          new SimpleMeterRegistry()
+        };
+        Constructor<?> constructor =
+            (shared ? withoutTls : listening).loadClass("Tally").getDeclaredConstructors()[0];
         Member other = new Member(BeanUtils.instantiateClass(constructor, arguments));
         ReflectionTestUtils.<Mono<Void>>invokeMethod(other.tally(), "run").subscribe();
         others.add(other);

@@ -44,8 +44,8 @@ import reactor.core.publisher.Mono;
  *
  * <p>A peer's meters are registered at zero when the peer is added. They stay after the transport
  * has stopped, until {@link #close}. The gauges of a removed peer go when its connections are
- * closed. Its counters stay for ten minutes, so that each backend gets their last values. The
- * step of a push registry must therefore be shorter.
+ * closed. Its counters stay for ten minutes, so that each backend gets their last values. The step
+ * of a push registry must therefore be shorter.
  *
  * <p>Callers that the application has not added share the series of the peer {@code unknown}. A
  * joining member gets its snapshot from such a caller, so the sender of a snapshot gets series of
@@ -112,8 +112,8 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
    *
    * <p>A {@code MeterFilter} on that registry may drop the {@code peer} tag: counters then survive
    * the removal of a peer, and gauges report the sum over all peers. Do not put such a filter on a
-   * child of a composite registry, where removing one peer would remove the meters of all. The dashboard
-   * and the alert rules do not work without that tag.
+   * child of a composite registry, where removing one peer would remove the meters of all. The
+   * dashboard and the alert rules do not work without that tag.
    */
   public static Builder builder(MeterRegistry registry) {
     return new Builder(registry);

@@ -49,7 +49,8 @@ public final class Commands<C, R> {
      * stage with an {@link UpgradeRequiredException}, so the outcome must depend only on the bytes,
      * and each release must accept all that the earlier ones did.
      *
-     * <p>With Jackson, a decoder is {@code bytes -> mapper.readValue(bytes.newInput(), Order.class)}.
+     * <p>With Jackson, a decoder is {@code bytes -> mapper.readValue(bytes.newInput(),
+     * Order.class)}.
      */
     C decode(ByteString command) throws Exception;
   }

@@ -24,8 +24,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A Bash that runs the commands of the runbooks, on free ports and without the jars, which
- * do not exist before the package phase. The variable {@code jar} leads the members' class path.
+ * A Bash that runs the commands of the runbooks, on free ports and without the jars, which do not
+ * exist before the package phase. The variable {@code jar} leads the members' class path.
  */
 final class GuideShell implements AutoCloseable {
 
@@ -83,9 +83,7 @@ final class GuideShell implements AutoCloseable {
     String local =
         block
             .replaceAll("7([12])0(\\d|\\$\\w)", "\\${ports$1[$2]}")
-            .replace(
-                "java -jar $jar",
-                JAVA + "-cp \"$jar:$CLASSPATH\" " + Main.class.getName())
+            .replace("java -jar $jar", JAVA + "-cp \"$jar:$CLASSPATH\" " + Main.class.getName())
             .replace(
                 "java -jar examples/admin/target/raftwire-admin.jar",
                 JAVA + "io.raftwire.examples.admin.AdminTool");

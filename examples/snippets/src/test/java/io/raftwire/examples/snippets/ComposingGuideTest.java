@@ -124,7 +124,8 @@ class ComposingGuideTest {
     SecretFile.create(directory.resolve("cluster.secret"));
     StringBuilder script = new StringBuilder("set -e\ntrap 'kill -9 $(jobs -p)' EXIT\n");
     for (String prefix : List.of("700", "808", "910")) {
-      script.append("p%s=(0 %d %d %d)\n".formatted(prefix, Ports.free(), Ports.free(), Ports.free()));
+      script.append(
+          "p%s=(0 %d %d %d)\n".formatted(prefix, Ports.free(), Ports.free(), Ports.free()));
     }
     script.append(
         commands
@@ -183,8 +184,7 @@ class ComposingGuideTest {
     String service =
         block("class Tally")
             .replace("raft, Tally::decode)", "raft, Tally::decode, Duration.ofHours(1))")
-            .replace(
-                "public class Tally {", "class Tally {" + code(changes));
+            .replace("public class Tally {", "class Tally {" + code(changes));
     assertThat(service).contains("Duration.ofHours(1)");
     try (InputStream in = getClass().getResourceAsStream("TallyScenario.txt")) {
       String scenario = new String(in.readAllBytes(), UTF_8);

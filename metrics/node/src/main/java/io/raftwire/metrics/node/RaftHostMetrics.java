@@ -53,10 +53,10 @@ import java.util.stream.Stream;
  * to 5 s old. A scrape renews a ranking of the busiest groups that is at least 4 s old. Its rates
  * cover the time since the previous ranking.
  *
- * <p>The ten busiest groups of each direction are published by {@code rank}. One gauge has the bytes
- * per second, which is already a rate. Another has the group's id, which is rounded above
- * 2<sup>53</sup>. For a group's exact id or its complete history, select it. This query turns the id
- * into a label:
+ * <p>The ten busiest groups of each direction are published by {@code rank}. One gauge has the
+ * bytes per second, which is already a rate. Another has the group's id, which is rounded above
+ * 2<sup>53</sup>. For a group's exact id or its complete history, select it. This query turns the
+ * id into a label:
  *
  * <pre>{@code
  * raftwire_host_busiest_bytes_per_second * on (job, instance, direction, rank) group_left (group)

@@ -51,22 +51,23 @@ import reactor.netty.http.server.HttpServerRoutes;
  *
  * <p>A report is the response to {@code GET /raftwire/report} on the peer's port, with that port's
  * TLS. It has the events of the last hour, at most 40 of each kind, and a restart loses them. A
- * member without a {@code MicrometerRecorder}, such as one of etcd, has no report. Only the leader's
- * page shows the members' lag from before it was opened.
+ * member without a {@code MicrometerRecorder}, such as one of etcd, has no report. Only the
+ * leader's page shows the members' lag from before it was opened.
  *
- * <p><b>Registries.</b> The page needs the meters of {@code MeterNames.RAFTWIRE} with their tags. If
- * several members share the registry, they need different ids, and the page lets you select one by
- * its tags. Their reports then have only their links. A step registry, as most push registries are,
- * gives late rates and estimated totals. For live values, combine it with a {@code
+ * <p><b>Registries.</b> The page needs the meters of {@code MeterNames.RAFTWIRE} with their tags.
+ * If several members share the registry, they need different ids, and the page lets you select one
+ * by its tags. Their reports then have only their links. A step registry, as most push registries
+ * are, gives late rates and estimated totals. For live values, combine it with a {@code
  * SimpleMeterRegistry} in a {@code CompositeMeterRegistry}.
  *
  * <p><b>Health.</b> A crash or a fatal error is red at once. A member that has not connected 30 s
  * after its addition or its stop is {@code down}, unless it is receiving its first snapshot. Once a
- * member has run for 10 s, a link that it still lacks is {@code cut}. The loss of all packets in one
- * direction also cuts a link. A link is {@code unknown} if neither member has reported for 4 s. It
- * is {@code saturated} if a message takes seconds to arrive, or if for 3 s its messages wait 100 ms
- * or more, or a load of at least 64 KiB/s delays its probes by as much. A wrong or missing secret is
- * named before any other problem, until the link works or for 10 s after the last failure.
+ * member has run for 10 s, a link that it still lacks is {@code cut}. The loss of all packets in
+ * one direction also cuts a link. A link is {@code unknown} if neither member has reported for 4 s.
+ * It is {@code saturated} if a message takes seconds to arrive, or if for 3 s its messages wait 100
+ * ms or more, or a load of at least 64 KiB/s delays its probes by as much. A wrong or missing
+ * secret is named before any other problem, until the link works or for 10 s after the last
+ * failure.
  *
  * <p><b>Bytes.</b> The page shows the bytes on the wire, and the current rate of a link is what its
  * receiver gets. Bytes that belong to no message have the class {@code overhead}. The charts leave

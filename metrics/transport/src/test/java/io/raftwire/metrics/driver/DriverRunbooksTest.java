@@ -57,11 +57,11 @@ class DriverRunbooksTest {
 
   @Test
   void aDriverFiresTheAlertsOfTheTransportAndTwoOfTheNode() throws IOException {
-    String documented = Files.readString(ROOT.resolve("core/docs/alerts.md")).split("\n## Nodes and hosts\n", 2)[0];
+    String documented =
+        Files.readString(ROOT.resolve("core/docs/alerts.md")).split("\n## Nodes and hosts\n", 2)[0];
     assertThat(alerts())
         .contains("RaftwirePeerInactive", "RaftwireNotReady", "RaftwireFollowerLagging")
-        .containsExactlyInAnyOrderElementsOf(
-            find("\n### (\\w+)", documented));
+        .containsExactlyInAnyOrderElementsOf(find("\n### (\\w+)", documented));
   }
 
   @ParameterizedTest
@@ -80,14 +80,16 @@ class DriverRunbooksTest {
       }
       assertThat(sentence).doesNotContainPattern("admin (?!status --watch)");
       assertThat(find(METER, sentence)).allMatch(DriverRunbooksTest::isPublished);
-      assertThat(find("`([a-z]+[A-Z]\\w*)`", sentence)).allMatch(name -> settings.contains("public Builder " + name + "("));
+      assertThat(find("`([a-z]+[A-Z]\\w*)`", sentence))
+          .allMatch(name -> settings.contains("public Builder " + name + "("));
       if (!sentence.contains("](runbooks-composed.md#")) {
         assertThat(find("]\\((.*?)\\)", sentence))
             .as(sentence)
             .allMatch(
                 link ->
                     anchors.contains(link)
-                        || link.matches("(transport|security|troubleshooting|monitoring|settings)\\.md.*"));
+                        || link.matches(
+                            "(transport|security|troubleshooting|monitoring|settings)\\.md.*"));
       }
     }
   }
