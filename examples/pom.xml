@@ -148,7 +148,7 @@
         <module>etcd-test/src/it/not-relocated</module>
       </modules>
     </profile>
-    <!-- SOFAJRaft and Ratis, for the node benchmark. See bench/README.md. -->
+    <!-- SOFAJRaft and Ratis, for the node benchmark. See core/docs/benchmarks.md. -->
     <profile>
       <id>contenders</id>
       <modules>

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>raftwire-snippets</artifactId>
   <name>Raftwire README snippets</name>
-  <description>Compiles the Java snippets of every README.md, and runs those of the guide to composing</description>
+  <description>Compiles and runs the code of the manual, and checks its links</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>

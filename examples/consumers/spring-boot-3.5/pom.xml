@@ -23,7 +23,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- As core/README.md says for the OTLP registry. -->
+      <!-- As core/docs/install.md says for the OTLP registry. -->
       <dependency>
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-bom</artifactId>
