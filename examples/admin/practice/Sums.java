@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The service on which the runbooks for hosts are practised. Each group keeps a sum. */
+/** The service on which the runbooks for hosts are practiced. Each group keeps a sum. */
 public final class Sums implements StateMachine<String, String> {
 
   private long sum;
