@@ -28,6 +28,7 @@ class DriverSimulationTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void staysSafeAndRecoversWithManySeeds() {
     run(250);
   }
