@@ -90,7 +90,7 @@
   </build>
 
   <profiles>
-    <!-- The operations guide uses the admin tool, which brings the node to the tests' class path. -->
+    <!-- The runbooks use the admin tool, which brings the node to the tests' class path. -->
     <profile>
       <id>long</id>
       <dependencies>
