@@ -11,7 +11,8 @@ import java.util.List;
 
 /**
  * Expands option files, given as {@code @FILE}. Each line holds one option, and everything after
- * its name is the value, so a password may contain spaces and quotes.
+ * its name is the value, so a password may contain spaces and quotes. A line that starts with
+ * {@code #} is a comment.
  *
  * <p>Neither of picocli's formats can replace this one. Its simplified format refuses the line
  * {@code --user root:secret}, and prints the password in the error. Its default format splits a
@@ -36,7 +37,10 @@ final class OptionFiles {
 
   private static List<String> lines(Path file) {
     try {
-      return Files.readAllLines(file).stream().filter(line -> !line.isBlank()).toList();
+      return Files.readAllLines(file).stream()
+          .map(line -> line.replaceFirst("^\uFEFF", "").stripLeading())
+          .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+          .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(
           "@" + file + " (expected: a readable file with one option per line): " + e, e);
@@ -44,7 +48,7 @@ final class OptionFiles {
   }
 
   private static List<String> option(String line) {
-    String[] parts = line.stripLeading().split("[ =]", 2);
+    String[] parts = line.split("[ =]", 2);
     return List.of(parts);
   }
 }

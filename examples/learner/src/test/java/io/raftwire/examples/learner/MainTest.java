@@ -210,6 +210,14 @@ class MainTest {
   }
 
   @Test
+  void aFileMayHaveAByteOrderMarkAndComments() throws Exception {
+    Path file = directory.resolve("options");
+    Files.writeString(file, "\uFEFF--user root:secret\n # --user root:former\n");
+
+    assertThat(OptionFiles.expand("@" + file)).containsExactly("--user", "root:secret");
+  }
+
+  @Test
   void optionsThatCannotBeReadAreNamed() {
     Result result = run("@" + directory);
 
