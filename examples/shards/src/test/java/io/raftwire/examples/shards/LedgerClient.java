@@ -27,9 +27,9 @@ final class LedgerClient {
       new Codecs<>(Codec.STRING, Codec.LONG, Codec.STRING, Codec.STRING);
   static final int WRITERS = 4;
 
-  /** A class each of raftwire-node and raftwire-raft. */
+  /** A class each of raftwire-node and raftwire-storage. */
   static final List<String> ABSENT =
-      List.of("io/raftwire/raft/node/RaftNode.class", "io/raftwire/raft/ReadyAssembler.class");
+      List.of("io/raftwire/raft/node/RaftNode.class", "io/raftwire/raft/storage/DiskStorage.class");
 
   private LedgerClient() {}
 
