@@ -86,7 +86,7 @@
             <expected.reactor-netty>1.2</expected.reactor-netty>
             <expected.reactor-core>3.7</expected.reactor-core>
             <expected.micrometer>1.15</expected.micrometer>
-            <expected.protobuf>4.36</expected.protobuf>
+            <expected.protobuf>4.37</expected.protobuf>
           </systemPropertyVariables>
         </configuration>
       </plugin>
