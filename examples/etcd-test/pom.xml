@@ -68,6 +68,7 @@
                     <exclude>io/raftwire/testing/**</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude>
                     <exclude>META-INF/*.kotlin_module</exclude>
+                    <exclude>META-INF/jpms.args</exclude>
                     <exclude>META-INF/micrometer-*</exclude>
                     <exclude>META-INF/native-image/**</exclude>
                     <exclude>META-INF/proguard/**</exclude>
