@@ -117,9 +117,6 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
    *       Windows, Java cannot fsync a directory, so a power loss may undo a recent rename.
    *   <li>After a power loss, a file shows no bytes that were never written to it. ext4 with {@code
    *       data=writeback} can show such bytes, and the start would refuse the log as damaged.
-   *   <li>If it is mounted with {@code noexec} or shared between machines, the member's own JVM
-   *       must not read {@code raft.lock}, as copying the directory would. That releases the lock,
-   *       so a process in another container or on another machine could open the directory.
    * </ul>
    *
    * <p>The directory has these entries:
@@ -127,7 +124,7 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
    * <ul>
    *   <li>{@code raft.identity} names the owner, and how far the log is known to reach, so that a
    *       lost log is detected.
-   *   <li>{@code raft.lock} and {@code raft.<random>.lock} keep a second process out.
+   *   <li>{@code raft.lock} keeps a second process out.
    *   <li>{@code raft.ballast} holds space that the member frees if another process fills the
    *       volume.
    *   <li>{@code raft.backup} is a backup that founds a cluster at the next start, and is then

@@ -67,10 +67,9 @@ import reactor.core.scheduler.Scheduler;
  *
  * <p><b>The lock.</b> The directory is locked until this storage is closed or the process exits,
  * even if the application reads or copies the files. A killed process leaves nothing to clean up,
- * and a copy of the directory is not locked. If another user's process may hold the directory,
- * {@link #open()} fails, and names the file to delete once that process is gone. This needs Linux,
- * a volume without {@code noexec}, and all processes on one machine. Elsewhere, an application that
- * has read {@code raft.lock} keeps out only the processes that can see its process id.
+ * and a copy of the directory is not locked. On systems other than Linux, or if the JVM denies
+ * native access, an application that has read {@code raft.lock} keeps out only the processes that
+ * can see its process id.
  */
 public final class DiskStorage implements FileBackedStorage, ManagedStorage {
 

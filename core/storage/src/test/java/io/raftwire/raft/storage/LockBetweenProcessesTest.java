@@ -5,15 +5,17 @@ package io.raftwire.raft.storage;
 import static io.raftwire.raft.storage.Fixtures.contents;
 import static io.raftwire.raft.storage.Fixtures.copy;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -24,9 +26,9 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The lock of a directory whose holder has read its files, and so has lost the POSIX lock. */
+/** The lock of a directory between processes, also those of earlier releases. */
 @Timeout(120)
-@EnabledOnOs(value = OS.LINUX, disabledReason = "other systems do not report ETXTBSY")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs open file description locks")
 class LockBetweenProcessesTest {
 
   private static DiskStorage open(Path directory) {
@@ -37,12 +39,11 @@ class LockBetweenProcessesTest {
   @Tag("long")
   void aHolderInAnotherContainerKeepsItsDirectoryUntilItIsKilled(@TempDir Path root)
       throws Exception {
-    Path directory = root.resolve("a long name ".repeat(20).strip());
+    Path directory = root.resolve("a+long %20name ".repeat(15).strip());
     Path copy = root.resolve("copy");
-    Process holder = startHolder(directory, copy);
+    Process holder = startHolder(directory, copy, "--enable-native-access=ALL-UNNAMED");
     try {
       assertThat(holder.inputReader(UTF_8).readLine()).isEqualTo("copied");
-      assumeTrue(Files.isExecutable(executable(root)), "the volume is mounted with noexec");
       // To a process in another container, the recorded process id means nothing.
       Files.writeString(directory.resolve("raft.lock"), "");
       Map<String, String> before = contents(directory);
@@ -50,6 +51,10 @@ class LockBetweenProcessesTest {
       for (int attempt = 0; attempt < 2; attempt++) {
         assertThatThrownBy(() -> open(directory)).hasMessageContaining("in use by another process");
         assertThat(contents(directory)).isEqualTo(before);
+      }
+      // This is the lock that the earlier releases take first.
+      try (FileChannel earlier = FileChannel.open(directory.resolve("raft.lock"), WRITE)) {
+        assertThat(earlier.tryLock()).isNull();
       }
       open(copy).close().block();
     } finally {
@@ -62,29 +67,44 @@ class LockBetweenProcessesTest {
   }
 
   @Test
-  void aScriptWithTheNameOfAHolderFileNeverRuns(@TempDir Path root) throws IOException {
-    Path directory = Files.createDirectory(root.resolve("data"));
-    Path script = directory.resolve("raft.0123456789abcdef.lock");
-    Files.move(executable(root), script);
-
-    // It is open for writing, so an attempt to run it would report the directory as in use.
-    try (var writing = Files.newOutputStream(script)) {
-      writing.write("#!/bin/sh\n".getBytes(UTF_8));
-      open(directory).close().block();
+  @Tag("long")
+  void aHolderWithoutNativeAccessKeepsItsDirectory(@TempDir Path root) throws Exception {
+    Path directory = root.resolve("data");
+    Process holder = startHolder(directory, root.resolve("copy"), "--illegal-native-access=deny");
+    try {
+      assertThat(holder.inputReader(UTF_8).readLine()).isEqualTo("copied");
+      assertThatThrownBy(() -> open(directory)).hasMessageContaining("in use by another process");
+    } finally {
+      holder.destroyForcibly().waitFor();
     }
-
-    assertThat(script).doesNotExist();
   }
 
-  private static Path executable(Path directory) throws IOException {
-    Path file = Files.createFile(directory.resolve("executable"));
-    assertThat(file.toFile().setExecutable(true)).isTrue();
-    return file;
+  @Test
+  void thePosixLockOfAnEarlierReleaseKeepsItsDirectory(@TempDir Path directory) throws IOException {
+    try (FileChannel earlier = FileChannel.open(directory.resolve("raft.lock"), CREATE, WRITE)) {
+      assertThat(earlier.tryLock()).isNotNull();
+      assertThatThrownBy(() -> open(directory)).hasMessageContaining("in use by another process");
+    }
+    open(directory).close().block();
   }
 
-  private static Process startHolder(Path directory, Path copy) throws IOException {
+  /** Release 0.2.0 has only this file once it has copied the directory, in another container. */
+  @Test
+  void theOpenMarkerOfAnEarlierReleaseKeepsItsDirectory(@TempDir Path directory)
+      throws IOException {
+    Path marker = directory.resolve("raft.0123456789abcdef.lock");
+    try (var _ = Files.newOutputStream(marker)) {
+      assertThatThrownBy(() -> open(directory))
+          .hasMessageContainingAll("in use by another process", "delete " + marker);
+    }
+    open(directory).close().block();
+    assertThat(marker).doesNotExist();
+  }
+
+  private static Process startHolder(Path directory, Path copy, String option) throws IOException {
     return new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            option,
             "-cp",
             System.getProperty("java.class.path")
                 + File.pathSeparator

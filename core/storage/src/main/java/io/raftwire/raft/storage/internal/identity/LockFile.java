@@ -9,6 +9,7 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.raftwire.internal.file.DurableFiles;
+import io.raftwire.raft.storage.internal.identity.LinuxFile.Outcome;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,16 +24,18 @@ import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps other processes, and other users in this process, out of a directory. Thread-safe.
  *
- * <p>A process loses a POSIX lock when it closes any descriptor of the file, as it does when it
- * copies the directory. So the holder also keeps a {@link HolderFile} open. That needs Linux, and a
- * volume without {@code noexec}. For other systems, and for release 0.1.0, the holder writes its
- * process id, its start time and the directory's inode into the lock file: the directory is in use
- * while that process is seen to run.
+ * <p>On Linux, it is an open file description lock, which lasts until it is closed or the process
+ * exits. Other systems, and releases up to 0.2.0, take a POSIX lock on the same file. The two kinds
+ * exclude each other, but a process loses a POSIX lock when it closes any descriptor of the file,
+ * as it does when it copies the directory. So each holder also writes its process id, its start
+ * time and the directory's inode into the file: the directory is in use while that process is seen
+ * to run.
  */
 public final class LockFile implements Closeable {
 
@@ -41,25 +44,27 @@ public final class LockFile implements Closeable {
   private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
   private static final String NAME = "raft.lock";
+  // A process of release 0.2.0 keeps such a file open for writing.
+  private static final Pattern MARKER = Pattern.compile("raft\\.[0-9a-f]{16}\\.lock");
   private static final int MAX_HOLDER_BYTES = 256;
 
   private final Path directory;
   private final Path key;
   private final FileChannel channel;
-  private final @Nullable HolderFile holder;
+  private final @Nullable LinuxFile linux;
   private final AtomicBoolean borrowed = new AtomicBoolean();
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  private LockFile(Path directory, Path key, FileChannel channel, @Nullable HolderFile holder) {
+  private LockFile(Path directory, Path key, FileChannel channel, @Nullable LinuxFile linux) {
     this.directory = directory;
     this.key = key;
     this.channel = channel;
-    this.holder = holder;
+    this.linux = linux;
   }
 
   /** Returns whether a file of that name belongs to the lock. */
   public static boolean isLockFile(String name) {
-    return name.equals(NAME) || HolderFile.NAME.matcher(name).matches();
+    return name.equals(NAME) || MARKER.matcher(name).matches();
   }
 
   /**
@@ -90,32 +95,56 @@ public final class LockFile implements Closeable {
       throw new InUse("this process");
     }
     FileChannel channel = null;
-    HolderFile holder = null;
+    LinuxFile linux = null;
     try {
       channel = DurableFiles.open(directory.resolve(NAME), CREATE, READ, WRITE);
-      try {
-        if (channel.tryLock() == null) {
-          throw new InUse("another process");
-        }
-      } catch (OverlappingFileLockException e) {
-        throw new InUse("this process");
+      linux = LinuxFile.open(key.resolve(NAME), true);
+      if (!tryLock(linux, channel)) {
+        throw new InUse("another process");
       }
       if (hasProcesses(directory)) {
-        holder = new HolderFile(key);
-        if (!holder.tryHold()) {
-          throw new InUse("another process");
-        }
+        deleteMarkers(directory);
         claim(directory, channel);
       }
-      return new LockFile(directory, key, channel, holder);
+      return new LockFile(directory, key, channel, linux);
     } catch (Throwable e) {
       try {
-        DurableFiles.closeAfter(e, holder);
+        DurableFiles.closeAfter(e, linux);
         DurableFiles.closeAfter(e, channel);
       } finally {
         HELD.remove(key);
       }
       throw e;
+    }
+  }
+
+  private static boolean tryLock(@Nullable LinuxFile linux, FileChannel channel)
+      throws IOException, InUse {
+    try {
+      return switch (linux == null ? Outcome.UNSUPPORTED : linux.tryLock()) {
+        case GRANTED -> true;
+        case CONFLICT -> false;
+        case UNSUPPORTED -> channel.tryLock() != null;
+      };
+    } catch (OverlappingFileLockException e) {
+      throw new InUse("this process");
+    }
+  }
+
+  /** Only its marker shows a holder in another container that has lost its POSIX lock. */
+  private static void deleteMarkers(Path directory) throws IOException {
+    for (Path marker : DurableFiles.list(directory)) {
+      if (MARKER.matcher(DurableFiles.name(marker)).matches()) {
+        try (LinuxFile file = LinuxFile.open(marker, false)) {
+          // NFS also reports a conflict if it cannot find out, so the error has a remedy.
+          if (file != null && file.tryLease() == Outcome.CONFLICT) {
+            throw new IOException(
+                "%s is in use by another process (expected: one directory per member; if no other process runs, delete %s)"
+                    .formatted(directory, marker));
+          }
+        }
+        Files.deleteIfExists(marker);
+      }
     }
   }
 
@@ -143,7 +172,7 @@ public final class LockFile implements Closeable {
     try {
       DurableFiles.write(channel.truncate(0), UTF_8.encode(describe(self, inode)), 0);
     } catch (IOException e) {
-      // A member must be able to start on a full disk, with the POSIX lock alone.
+      // A member must be able to start on a full disk, with the lock alone.
       if (!channel.isOpen()) {
         throw e;
       }
@@ -177,7 +206,7 @@ public final class LockFile implements Closeable {
       return;
     }
     try (channel;
-        holder) {
+        linux) {
       if (hasProcesses(directory)) {
         // Unlike the channel, this cannot be interrupted, which would leave the holder recorded.
         Files.newOutputStream(key.resolve(NAME), WRITE, TRUNCATE_EXISTING).close();
