@@ -4,7 +4,7 @@
 
   <groupId>io.raftwire</groupId>
   <artifactId>raftwire-parent</artifactId>
-  <version>0.1.0</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
   <name>Raftwire</name>
   <description>A reactive Raft transport for the JVM that speaks etcd's peer protocol, and a Raft node on top of it</description>
@@ -38,7 +38,7 @@
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-09T00:00:00Z</project.build.outputTimestamp>
 
     <!-- The releaser supplies the repository's addresses, see .github/CONTRIBUTING.md. -->
     <release.url />
@@ -47,29 +47,22 @@
     <release.skip>true</release.skip>
     <maven.deploy.skip>${release.skip}</maven.deploy.skip>
 
-    <!-- The libraries compile against the oldest supported versions, so that the user's framework
-         can choose any later one. The examples and the profile "newest" use the newest. -->
-    <reactor-bom.version>2024.0.18</reactor-bom.version>
-    <!-- The version that this Reactor Netty names, so that a build without a BOM gets only one. -->
-    <netty.version>4.1.135.Final</netty.version>
-    <protobuf.version>3.25.8</protobuf.version>
-    <micrometer.version>1.15.12</micrometer.version>
-    <protoc.version>3.25.8</protoc.version>
-    <reactor-bom.newest>2026.0.1</reactor-bom.newest>
-    <netty.newest>4.2.22.Final</netty.newest>
-    <protobuf.newest>4.37.1</protobuf.newest>
-    <micrometer.newest>1.18.1</micrometer.newest>
-
+    <reactor-bom.version>2026.0.1</reactor-bom.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <!-- Spring Boot's, also for protoc. Messages that are generated or compiled with a later
+         version fail on its runtime. -->
+    <protobuf.version>4.36.2</protobuf.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <slf4j.version>2.0.20</slf4j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.23.1</jackson.version>
-    <!-- Spring Boot's line. Later ones need a newer jackson-annotations than Spring Boot has. -->
-    <jackson3.version>3.1.10</jackson3.version>
+    <!-- Spring Boot has 3.1, so the libraries use no newer API. -->
+    <jackson.version>3.3.1</jackson.version>
     <logback.version>1.6.10</logback.version>
     <sqlite-jdbc.version>3.55.0.0</sqlite-jdbc.version>
     <bcrypt.version>0.10.2</bcrypt.version>
-    <nimbus.version>10.11.2</nimbus.version>
+    <nimbus.version>11.0</nimbus.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <!-- Also in PageContent.java. -->
@@ -95,29 +88,34 @@
     <nullaway.version>0.14.4</nullaway.version>
 
     <lint.exclusions />
-    <!-- Checks that are younger than the files that they would flag. -->
+    <!-- These checks apply only to the files that were added after 0.2.0, see the profile "new-files". -->
     <errorprone.younger>-Xep:BoxingComparator:OFF -Xep:HashCodeInObjectsHash:OFF -Xep:IfChainToSwitch:OFF -Xep:InlineFormatString:OFF -Xep:JdkObsolete:OFF -Xep:ListRemoveAmbiguous:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:RefactorSwitch:OFF -Xep:ReferenceEquality:OFF -Xep:UnnamedVariable:OFF</errorprone.younger>
     <!-- Error Prone needs minutes for the tests, so it checks them only in the profiles "new-tests" and
          "extended". Otherwise it is not even loaded; the repeated -Werror only avoids an empty argument. -->
     <test.errorProne>-Werror</test.errorProne>
-    <test.errorProne.plugin>-Xplugin:ErrorProne ${errorprone.younger} -Xep:FutureReturnValueIgnored:OFF -Xep:UnnecessaryLambda:OFF -Xep:ArgumentSelectionDefectChecker:OFF -Xep:LoopOverCharArray:OFF -Xep:NullAway:OFF</test.errorProne.plugin>
+    <test.errorProne.plugin>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -Xep:UnnecessaryLambda:OFF -Xep:ArgumentSelectionDefectChecker:OFF -Xep:LoopOverCharArray:OFF -Xep:NullAway:OFF</test.errorProne.plugin>
 
     <surefire.version>3.7.0</surefire.version>
 
     <skipTests>false</skipTests>
-    <!-- CI has two builds. One tests the libraries, and the examples that need nothing else. -->
-    <skipLibraryTests>false</skipLibraryTests>
     <!-- Tags left out of a run; the profiles of the same names bring them back. -->
     <test.excluded.long>long</test.excluded.long>
     <test.excluded.interop>interop</test.excluded.interop>
     <test.excluded.extended>extended</test.excluded.extended>
     <test.excluded.versions>versions</test.excluded.versions>
     <test.excluded.judges>judges</test.excluded.judges>
+    <!-- The tags that a test needs, if any. The etcd example and the learner use the second. -->
+    <test.tags />
+    <test.tags.finished>${test.tags}</test.tags.finished>
+    <groups>${test.tags}</groups>
     <!-- Many tests wait, so two JVMs run them. A module with few tests sets 1, since another JVM
          would cost more than it saves. -->
     <forkCount>2</forkCount>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-    <test.timeoutSeconds>1800</test.timeoutSeconds>
+    <!-- JUnit interrupts a method without a @Timeout after this time. Surefire kills a JVM whose
+         tests take longer than the next, which also ends a test that ignores the interrupt. -->
+    <test.methodTimeout>5m</test.methodTimeout>
+    <test.timeoutSeconds>900</test.timeoutSeconds>
     <!-- Modules that depend on BlockHound set test.agent to this. Its JUnit listener would also run in
          Maven's own JVM, which lists the tests for the forks. PrintWarnings silences the deprecated flag. -->
     <blockhound.agent>-XX:-PrintWarnings -XX:+AllowRedefinitionToAddDeleteMethods "-javaagent:${settings.localRepository}/io/projectreactor/tools/blockhound/${blockhound.version}/blockhound-${blockhound.version}.jar"</blockhound.agent>
@@ -127,7 +125,7 @@
     <test.leakRecords>0</test.leakRecords>
     <!-- The quick tests spend much of their time loading classes; the long ones verify the bytecode. -->
     <test.verification>-XX:-PrintWarnings -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verification>
-    <argLine>-XX:+IgnoreUnrecognizedVMOptions ${test.agent} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xms768m -Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${test.verification} -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${test.leakRecords}</argLine>
+    <argLine>${test.agent} --enable-native-access=ALL-UNNAMED -Xms768m -Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${test.verification} -Djunit.jupiter.execution.timeout.default=${test.methodTimeout} -Djunit.jupiter.execution.timeout.threaddump.enabled=true -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${test.leakRecords}</argLine>
   </properties>
 
   <dependencyManagement>
@@ -161,7 +159,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
         <type>pom</type>
@@ -329,6 +327,12 @@
         <artifactId>logback-classic</artifactId>
         <version>${logback.version}</version>
       </dependency>
+      <!-- Spring Boot's BOM would otherwise choose another version for this half of Logback. -->
+      <dependency>
+        <groupId>ch.qos.logback</groupId>
+        <artifactId>logback-core</artifactId>
+        <version>${logback.version}</version>
+      </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
@@ -373,12 +377,6 @@
         <version>${jmh.version}</version>
       </dependency>
 
-      <!-- Exists only in Netty 4.2, and works with 4.1. -->
-      <dependency>
-        <groupId>io.netty</groupId>
-        <artifactId>netty-pkitesting</artifactId>
-        <version>${netty.newest}</version>
-      </dependency>
       <dependency>
         <groupId>org.assertj</groupId>
         <artifactId>assertj-core</artifactId>
@@ -507,7 +505,7 @@
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>5.1.14</version>
           <configuration>
-            <protoc>${protoc.version}</protoc>
+            <protoc>${protobuf.version}</protoc>
           </configuration>
         </plugin>
         <plugin>
@@ -616,15 +614,6 @@
          It triples the compile time, so only CI enables it by default. -->
     <profile>
       <id>analysis</id>
-      <dependencies>
-        <!-- Without it, javac warns about the annotations of the oldest Reactor. -->
-        <dependency>
-          <groupId>com.google.code.findbugs</groupId>
-          <artifactId>jsr305</artifactId>
-          <version>3.0.2</version>
-          <scope>provided</scope>
-        </dependency>
-      </dependencies>
       <build>
         <plugins>
           <plugin>
@@ -650,7 +639,7 @@
                   <compilerArgs>
                     <arg>-Werror</arg>
                     <!-- processing: remarks that no processor claims an annotation.
-                         this-escape: younger than the files that it would flag.
+                         this-escape: see the profile "new-files".
                          requires-*automatic: Reactor, Reactor Netty and protobuf have no module-info. -->
                     <arg>-Xlint:all,-processing,-this-escape,-requires-automatic,-requires-transitive-automatic${lint.exclusions}</arg>
                     <arg>-XDcompilePolicy=simple</arg>
@@ -847,16 +836,6 @@
         </plugins>
       </build>
     </profile>
-    <!-- Tests the libraries with the newest versions. Their messages stay those of the oldest protoc. -->
-    <profile>
-      <id>newest</id>
-      <properties>
-        <reactor-bom.version>${reactor-bom.newest}</reactor-bom.version>
-        <netty.version>${netty.newest}</netty.version>
-        <protobuf.version>${protobuf.newest}</protobuf.version>
-        <micrometer.version>${micrometer.newest}</micrometer.version>
-      </properties>
-    </profile>
     <!-- Mutation testing with PIT, in the modules that add the plugin in a profile of this name. -->
     <profile>
       <id>mutation</id>
@@ -933,6 +912,56 @@
         <test.excluded.interop>none</test.excluded.interop>
       </properties>
     </profile>
+    <!-- With long and interop: not the quick tests, which CI has run before. Of the tests of the
+         finished programs, it leaves one cluster with a real etcd. -->
+    <profile>
+      <id>tagged</id>
+      <properties>
+        <test.tags>long | interop</test.tags>
+        <test.tags.finished>mixed-cluster</test.tags.finished>
+      </properties>
+    </profile>
+    <!-- With analysis: compiles the sources that -Dlint.new=PATH,PATH names once more, with the checks
+         that older files do not pass. Neither javac nor Error Prone can enable a check for some files. -->
+    <profile>
+      <id>new-files</id>
+      <activation>
+        <property>
+          <name>lint.new</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>new-files</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>testCompile</goal>
+                </goals>
+                <configuration>
+                  <compileSourceRoots>${project.build.sourceDirectory},${project.build.testSourceDirectory}</compileSourceRoots>
+                  <testIncludes>${lint.new}</testIncludes>
+                  <outputDirectory>${project.build.directory}/new-files</outputDirectory>
+                  <useModulePath>false</useModulePath>
+                  <compilerArgs>
+                    <arg>-Werror</arg>
+                    <arg>-Xlint:this-escape</arg>
+                    <!-- Otherwise javac would find module-info.java. -->
+                    <arg>--source-path=${project.build.directory}/new-files</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>${test.errorProne.plugin} -Xep:InvalidBlockTag:OFF</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- With analysis: Error Prone for the test sources, except those that -Dtest.old=PATH|PATH names.
          The profile "extended" comes later, so that it wins. -->
     <profile>
@@ -943,7 +972,7 @@
         </property>
       </activation>
       <properties>
-        <test.errorProne>${test.errorProne.plugin} -XepExcludedPaths:.*/(${test.old})</test.errorProne>
+        <test.errorProne>${test.errorProne.plugin} ${errorprone.younger} -XepExcludedPaths:.*/(${test.old})</test.errorProne>
       </properties>
     </profile>
     <!-- With long and interop: also the tests for which CI has no time. See .ci/release-tests. -->
@@ -951,9 +980,11 @@
       <id>extended</id>
       <properties>
         <test.excluded.extended>none</test.excluded.extended>
+        <test.tags.finished>${test.tags}</test.tags.finished>
+        <test.methodTimeout>60m</test.methodTimeout>
         <test.timeoutSeconds>10800</test.timeoutSeconds>
         <!-- These checks are younger than some tests. CI applies them to the new ones. -->
-        <test.errorProne>${test.errorProne.plugin} -Xep:AvoidValueSetter:OFF -Xep:ExposedPrivateType:OFF -Xep:JUnitMethodInvoked:OFF -Xep:JavaUtilDate:OFF -Xep:StringConcatToTextBlock:OFF</test.errorProne>
+        <test.errorProne>${test.errorProne.plugin} ${errorprone.younger} -Xep:AvoidValueSetter:OFF -Xep:ExposedPrivateType:OFF -Xep:JUnitMethodInvoked:OFF -Xep:JavaUtilDate:OFF -Xep:StringConcatToTextBlock:OFF</test.errorProne>
       </properties>
     </profile>
     <!-- Etcd's own end-to-end tests, against ours. They take half an hour, and want a quiet machine. -->
@@ -961,6 +992,8 @@
       <id>judges</id>
       <properties>
         <test.excluded.judges>none</test.excluded.judges>
+        <test.methodTimeout>60m</test.methodTimeout>
+        <test.timeoutSeconds>10800</test.timeoutSeconds>
         <forkCount>1</forkCount>
       </properties>
     </profile>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.raftwire</groupId>
     <artifactId>raftwire-parent</artifactId>
-    <version>0.1.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>raftwire-core-parent</artifactId>
   <packaging>pom</packaging>
@@ -29,7 +29,6 @@
   </modules>
 
   <properties>
-    <skipTests>${skipLibraryTests}</skipTests>
     <test.agent>${blockhound.agent}</test.agent>
   </properties>
 

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.raftwire</groupId>
     <artifactId>raftwire-parent</artifactId>
-    <version>0.1.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>raftwire-examples</artifactId>
   <packaging>pom</packaging>
@@ -21,6 +21,7 @@
     <module>bench</module>
     <module>etcd</module>
     <module>etcd-test</module>
+    <module>jars</module>
     <module>learner</module>
     <module>ledger</module>
     <module>locks</module>
@@ -29,15 +30,6 @@
     <module>snippets</module>
     <module>spring-boot-starter</module>
   </modules>
-
-  <properties>
-    <reactor-bom.version>${reactor-bom.newest}</reactor-bom.version>
-    <netty.version>${netty.newest}</netty.version>
-    <protobuf.version>${protobuf.newest}</protobuf.version>
-    <micrometer.version>${micrometer.newest}</micrometer.version>
-    <!-- Spring Boot's, because an application that embeds etcd needs at least this runtime. -->
-    <protoc.version>4.36.2</protoc.version>
-  </properties>
 
   <dependencyManagement>
     <dependencies>
@@ -81,16 +73,6 @@
                   <exclude>META-INF/MANIFEST.MF</exclude>
                   <exclude>META-INF/maven/**</exclude>
                 </excludes>
-              </filter>
-              <!-- Self-signed certificates need only the encoders, a fraction of the 9 MB. -->
-              <filter>
-                <artifact>org.bouncycastle:bcprov-jdk18on</artifact>
-                <includes>
-                  <include>org/bouncycastle/LICENSE.class</include>
-                  <include>org/bouncycastle/asn1/**</include>
-                  <include>org/bouncycastle/internal/asn1/**</include>
-                  <include>org/bouncycastle/util/**</include>
-                </includes>
               </filter>
             </filters>
             <transformers>
@@ -137,7 +119,6 @@
     <profile>
       <id>consumers</id>
       <modules>
-        <module>consumers/spring-boot-3.5</module>
         <module>consumers/spring-boot-4.2</module>
         <module>consumers/no-bom</module>
         <module>consumers/modules</module>
@@ -145,7 +126,6 @@
         <module>etcd-test/src/it/jetcd-first</module>
         <module>etcd-test/src/it/spring-boot-3.5</module>
         <module>etcd-test/src/it/protobuf-3</module>
-        <module>etcd-test/src/it/not-relocated</module>
       </modules>
     </profile>
     <!-- SOFAJRaft and Ratis, for the node benchmark. See core/docs/benchmarks.md. -->

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.raftwire</groupId>
     <artifactId>raftwire-parent</artifactId>
-    <version>0.1.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>raftwire-metrics-parent</artifactId>
   <packaging>pom</packaging>
@@ -18,7 +18,6 @@
   </modules>
 
   <properties>
-    <skipTests>${skipLibraryTests}</skipTests>
     <forkCount>1</forkCount>
   </properties>
 
@@ -39,7 +38,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
       <scope>test</scope>
     </dependency>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.raftwire</groupId>
     <artifactId>raftwire-parent</artifactId>
-    <version>0.1.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>raftwire-reactor-http-parent</artifactId>
   <packaging>pom</packaging>
@@ -21,7 +21,6 @@
   </modules>
 
   <properties>
-    <skipTests>${skipLibraryTests}</skipTests>
     <test.agent>${blockhound.agent}</test.agent>
     <!-- Internal packages are exported to our other modules. ProjectArchitectureTest checks the API. -->
     <lint.exclusions>,-exports</lint.exclusions>
@@ -123,6 +122,7 @@
                   <goal>test</goal>
                 </goals>
                 <configuration>
+                  <groups>any() | none()</groups>
                   <test>io/raftwire/http/tls/*Test,GroupProtocolTest#*Certificate*+*Tls*</test>
                   <systemPropertyVariables>
                     <raftwire.test.sslProvider>OPENSSL</raftwire.test.sslProvider>

@@ -5,7 +5,7 @@
   <!-- No parent: importing this BOM manages only Raftwire's own versions. -->
   <groupId>io.raftwire</groupId>
   <artifactId>raftwire-bom</artifactId>
-  <version>0.1.0</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
   <name>Raftwire BOM</name>
   <description>The versions of Raftwire's modules that go together</description>

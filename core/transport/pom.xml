@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.raftwire</groupId>
     <artifactId>raftwire-core-parent</artifactId>
-    <version>0.1.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>raftwire-transport</artifactId>
   <name>Raftwire Transport</name>
@@ -14,8 +14,6 @@
   <properties>
     <release.skip>false</release.skip>
     <forkCount>1</forkCount>
-    <!-- What protoc 3.25 generates uses its own deprecated fields. -->
-    <lint.exclusions>,-deprecation</lint.exclusions>
   </properties>
 
   <dependencies>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.raftwire</groupId>
     <artifactId>raftwire-examples</artifactId>
-    <version>0.1.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>raftwire-etcd-test</artifactId>
   <name>Raftwire etcd for tests</name>
@@ -147,6 +147,10 @@
                 <relocation>
                   <pattern>org.yaml.</pattern>
                   <shadedPattern>io.raftwire.shaded.org.yaml.</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>tools.jackson.</pattern>
+                  <shadedPattern>io.raftwire.shaded.tools.jackson.</shadedPattern>
                 </relocation>
                 <relocation>
                   <pattern>reactor.</pattern>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.raftwire</groupId>
     <artifactId>raftwire-examples</artifactId>
-    <version>0.1.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>raftwire-etcd</artifactId>
   <name>Raftwire Example: etcd</name>
@@ -13,6 +13,7 @@
 
   <properties>
     <main.class>io.raftwire.examples.etcd.cli.Main</main.class>
+    <groups>${test.tags.finished}</groups>
     <!-- The browser tests need Playwright, which is large; the interop profile enables both. -->
     <test.browser>**/browser/*.java</test.browser>
     <!-- For the classes that protoc writes. -->
@@ -37,7 +38,6 @@
       <groupId>io.raftwire</groupId>
       <artifactId>raftwire-testing</artifactId>
     </dependency>
-    <!-- Declared here, so that users get the registry's version and not that of raftwire-metrics. -->
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
@@ -97,7 +97,7 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <!-- Faster TLS, only for the runnable jar: it would change the TLS of a program that embeds this module. -->

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.raftwire</groupId>
     <artifactId>raftwire-examples</artifactId>
-    <version>0.1.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>raftwire-learner</artifactId>
   <name>Raftwire Example: learner</name>
@@ -13,13 +13,13 @@
 
   <properties>
     <main.class>io.raftwire.examples.learner.Main</main.class>
+    <groups>${test.tags.finished}</groups>
     <!-- Duration of the random-request test for each etcd version. -->
     <raftwire.minutes>0.5</raftwire.minutes>
     <forkCount>1</forkCount>
   </properties>
 
   <dependencies>
-    <!-- First, so that users get its versions of Netty and Reactor and not the libraries' older ones. -->
     <dependency>
       <groupId>io.raftwire</groupId>
       <artifactId>raftwire-etcd</artifactId>
@@ -38,7 +38,7 @@
       <artifactId>protobuf-java</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <!-- Faster TLS, only for the runnable jar: it would change the TLS of a program that embeds this module. -->

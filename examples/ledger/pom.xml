@@ -5,15 +5,13 @@
   <parent>
     <groupId>io.raftwire</groupId>
     <artifactId>raftwire-examples</artifactId>
-    <version>0.1.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>raftwire-ledger</artifactId>
   <name>Raftwire Example: ledger</name>
   <description>A replicated bank ledger on Spring WebFlux and SQLite</description>
 
   <properties>
-    <spring-boot.version>4.2.1</spring-boot.version>
-    <maven.compiler.parameters>true</maven.compiler.parameters>
     <fabric8.version>8.0.0</fabric8.version>
   </properties>
 
@@ -137,7 +135,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <groupId>tools.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
       <scope>test</scope>
     </dependency>

@@ -5,16 +5,11 @@
   <parent>
     <groupId>io.raftwire</groupId>
     <artifactId>raftwire-examples</artifactId>
-    <version>0.1.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>raftwire-locks</artifactId>
   <name>Raftwire Example: locks</name>
   <description>A lock service with expiry and fencing tokens</description>
-
-  <properties>
-    <spring-boot.version>4.2.1</spring-boot.version>
-    <maven.compiler.parameters>true</maven.compiler.parameters>
-  </properties>
 
   <dependencyManagement>
     <dependencies>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.raftwire</groupId>
     <artifactId>raftwire-examples</artifactId>
-    <version>0.1.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>raftwire-raftexample</artifactId>
   <name>Raftwire Example: raftexample</name>
@@ -32,7 +32,6 @@
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>${jackson3.version}</version>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

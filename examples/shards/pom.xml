@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.raftwire</groupId>
     <artifactId>raftwire-examples</artifactId>
-    <version>0.1.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>raftwire-shards</artifactId>
   <name>Raftwire Example: shards</name>

@@ -2,11 +2,11 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- A library, although it is among the examples: it has the libraries' oldest versions. -->
+  <!-- A library, although it is among the examples: it does not need their settings. -->
   <parent>
     <groupId>io.raftwire</groupId>
     <artifactId>raftwire-parent</artifactId>
-    <version>0.1.0</version>
+    <version>0.3.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>raftwire-spring-boot-starter</artifactId>
@@ -15,10 +15,6 @@
 
   <properties>
     <release.skip>false</release.skip>
-    <!-- The oldest supported version. The application's own one replaces it. -->
-    <spring-boot.version>3.5.16</spring-boot.version>
-    <!-- Spring Boot's, which the parent's version would otherwise replace in the tests. -->
-    <logback.version>1.5.34</logback.version>
     <forkCount>1</forkCount>
     <!-- The browser test needs Playwright, which is large; the interop profile enables both. -->
     <test.browser>**/*InteropTest.java</test.browser>
@@ -60,13 +56,6 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
-    </dependency>
-    <!-- Spring 6's null annotations refer to it, and javac warns if an analyzer reads them without it. -->
-    <dependency>
-      <groupId>com.google.code.findbugs</groupId>
-      <artifactId>jsr305</artifactId>
-      <version>3.0.2</version>
-      <scope>provided</scope>
     </dependency>
 
     <!-- The application brings its web stack. -->
@@ -175,13 +164,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <id>newest</id>
-      <properties>
-        <spring-boot.version>4.2.1</spring-boot.version>
-        <logback.version>1.6.10</logback.version>
-      </properties>
     </profile>
     <profile>
       <id>interop</id>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.raftwire</groupId>
     <artifactId>raftwire-examples</artifactId>
-    <version>0.1.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>raftwire-transport-example</artifactId>
   <name>Raftwire Example: transport</name>
@@ -13,7 +13,6 @@
 
   <properties>
     <main.class>io.raftwire.examples.transport.BackPressure</main.class>
-    <skipTests>${skipLibraryTests}</skipTests>
     <forkCount>1</forkCount>
   </properties>
 

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.raftwire</groupId>
     <artifactId>raftwire-metrics-parent</artifactId>
-    <version>0.1.0</version>
+    <version>0.3.0</version>
   </parent>
   <artifactId>raftwire-metrics-node</artifactId>
   <name>Raftwire Node Metrics</name>
@@ -72,7 +72,7 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-tracing-bridge-brave</artifactId>
-      <version>1.5.6</version>
+      <version>1.8.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>

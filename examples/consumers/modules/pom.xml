@@ -5,7 +5,7 @@
   <!-- Raftwire's parent must not be this project's: it would manage the versions. -->
   <groupId>io.raftwire.it</groupId>
   <artifactId>libraries-modules</artifactId>
-  <version>0.1.0</version>
+  <version>0.3.0</version>
   <description>A modular application compiles and runs with the libraries on the module path</description>
 
   <properties>

@@ -5,8 +5,8 @@
   <!-- Raftwire's parent must not be this project's: it would manage the versions. -->
   <groupId>io.raftwire.it</groupId>
   <artifactId>libraries-no-bom</artifactId>
-  <version>0.1.0</version>
-  <description>Without a BOM, the user's newer Reactor Netty replaces all of Netty, even if it is declared last</description>
+  <version>0.3.0</version>
+  <description>Without a BOM, a user gets the versions that Raftwire tests</description>
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
@@ -30,11 +30,6 @@
       <groupId>io.raftwire</groupId>
       <artifactId>raftwire-metrics-node</artifactId>
       <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.projectreactor.netty</groupId>
-      <artifactId>reactor-netty-http</artifactId>
-      <version>1.4.1</version>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -64,8 +59,8 @@
             <expected.netty>4.2</expected.netty>
             <expected.reactor-netty>1.4</expected.reactor-netty>
             <expected.reactor-core>3.9</expected.reactor-core>
-            <expected.micrometer>1.15</expected.micrometer>
-            <expected.protobuf>3.25</expected.protobuf>
+            <expected.micrometer>1.18</expected.micrometer>
+            <expected.protobuf>4.36</expected.protobuf>
           </systemPropertyVariables>
         </configuration>
       </plugin>

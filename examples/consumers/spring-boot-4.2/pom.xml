@@ -11,7 +11,7 @@
   </parent>
   <groupId>io.raftwire.it</groupId>
   <artifactId>libraries-spring-boot-4.2</artifactId>
-  <version>0.1.0</version>
+  <version>0.3.0</version>
   <description>The starter and the libraries with the versions that Spring Boot 4.2 manages, and the OTLP registry</description>
 
   <properties>

@@ -39,7 +39,7 @@ spec:
               app.kubernetes.io/name: ledger
       containers:
         - name: ledger
-          image: raftwire-ledger:0.1.0
+          image: raftwire-ledger:0.3.0
           command:
             - java
             - -XX:MaxRAMPercentage=50

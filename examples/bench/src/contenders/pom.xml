@@ -5,7 +5,7 @@
   <!-- No parent: each library runs with the versions of Netty and protobuf that it asks for. -->
   <groupId>io.raftwire.bench</groupId>
   <artifactId>contenders</artifactId>
-  <version>0.1.0</version>
+  <version>0.3.0</version>
   <packaging>pom</packaging>
   <description>Other Raft libraries under the workload of the node benchmark</description>
 

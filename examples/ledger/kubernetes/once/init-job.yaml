@@ -22,7 +22,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: init
-          image: raftwire-ledger:0.1.0
+          image: raftwire-ledger:0.3.0
           command:
             - java
             - --enable-native-access=ALL-UNNAMED

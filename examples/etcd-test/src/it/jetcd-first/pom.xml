@@ -4,7 +4,7 @@
 
   <groupId>io.raftwire.it</groupId>
   <artifactId>jetcd-first</artifactId>
-  <version>0.1.0</version>
+  <version>0.3.0</version>
   <description>jetcd is declared first, and brings Netty 4.1</description>
 
   <properties>

@@ -4,7 +4,7 @@
 
   <groupId>io.raftwire.it</groupId>
   <artifactId>protobuf-3</artifactId>
-  <version>0.1.0</version>
+  <version>0.3.0</version>
   <description>The project uses protobuf-java 3</description>
 
   <properties>

@@ -10,7 +10,7 @@
   </parent>
   <groupId>io.raftwire.it</groupId>
   <artifactId>spring-boot-3.5</artifactId>
-  <version>0.1.0</version>
+  <version>0.3.0</version>
   <description>Spring Boot 3.5 manages older versions of Netty and Reactor</description>
 
   <properties>

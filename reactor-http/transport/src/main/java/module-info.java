@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 module io.raftwire.http {
   requires transitive io.raftwire.http.base;
   requires static transitive org.jspecify;
-  requires com.fasterxml.jackson.core;
+  requires tools.jackson.core;
   requires io.netty.codec;
   requires io.netty.codec.http;
   requires io.netty.common;

@@ -143,8 +143,9 @@ final class Mapping<T> {
         // A time would otherwise be applied in UTC, where it may have another date.
         .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
         .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
-        // Double.toString has changed in Java 19.
-        .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
+        // Its spelling of subnormal numbers depends on Jackson's version, while the JDK's is
+        // specified.
+        .disable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
         .disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
         .build();
   }

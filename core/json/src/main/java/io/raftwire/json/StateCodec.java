@@ -259,14 +259,13 @@ final class StateCodec<T> implements Codec<T> {
   }
 
   private static @Nullable Comparator<?> comparator(Object value) {
-    if (value instanceof SortedMap<?, ?> map) {
-      return map.comparator();
-    } else if (value instanceof SortedSet<?> set) {
-      return set.comparator();
-    } else if (value instanceof PriorityBlockingQueue<?> queue) {
-      return queue.comparator();
-    }
-    return value instanceof PriorityQueue<?> queue ? queue.comparator() : null;
+    return switch (value) {
+      case SortedMap<?, ?> map -> map.comparator();
+      case SortedSet<?> set -> set.comparator();
+      case PriorityBlockingQueue<?> queue -> queue.comparator();
+      case PriorityQueue<?> queue -> queue.comparator();
+      default -> null;
+    };
   }
 
   private static void require(boolean condition, String path, String problem) {

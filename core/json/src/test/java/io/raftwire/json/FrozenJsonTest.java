@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -185,5 +186,15 @@ class FrozenJsonTest {
       case RESULT -> Json.result(type);
       case STATE -> Json.state(type);
     };
+  }
+
+  @Test
+  void subnormalNumbersKeepTheirSpelling() throws IOException {
+    record Tiny(double a, double b, float c, float d) {}
+    Tiny tiny =
+        new Tiny(Double.MIN_VALUE, 2 * Double.MIN_VALUE, Float.MIN_VALUE, 2 * Float.MIN_VALUE);
+
+    assertThat(Json.command(Tiny.class).encode(tiny).toStringUtf8())
+        .isEqualTo("{\"a\":4.9E-324,\"b\":9.9E-324,\"c\":1.4E-45,\"d\":2.8E-45}");
   }
 }

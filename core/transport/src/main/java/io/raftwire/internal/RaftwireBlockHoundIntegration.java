@@ -7,11 +7,10 @@ import reactor.blockhound.integration.BlockHoundIntegration;
 
 /**
  * Lets a non-blocking thread take the locks of the JDK's executors, which run the library's timers
- * and hold a lock only briefly. It also lets Netty draw the ids of DNS queries. BlockHound finds
- * this class on the class path; nothing else loads it.
+ * and hold a lock only briefly. BlockHound finds this class on the class path; nothing else loads
+ * it.
  *
- * <p>Without these rules, BlockHound throws an error when two threads contend for such a lock. On
- * JDK 17 that error leaves the lock unusable, so the executor's Raft thread never runs again.
+ * <p>Without these rules, BlockHound throws an error when two threads contend for such a lock.
  */
 @SuppressWarnings("exports") // No module that may read this package uses this class.
 public final class RaftwireBlockHoundIntegration implements BlockHoundIntegration {
@@ -35,10 +34,5 @@ public final class RaftwireBlockHoundIntegration implements BlockHoundIntegratio
     builder.allowBlockingCallsInside(TIMERS, "size");
     builder.allowBlockingCallsInside(POOL, "tryTerminate");
     builder.allowBlockingCallsInside(POOL, "toString");
-    // Netty draws the ids of DNS queries from a SecureRandom, which reads /dev/urandom and never
-    // waits. Newer versions of Netty have these two rules themselves.
-    builder.allowBlockingCallsInside("io.netty.resolver.dns.DnsQueryIdSpace", "nextId");
-    builder.allowBlockingCallsInside(
-        "io.netty.resolver.dns.DnsQueryIdSpace$DnsQueryIdRange", "pushId");
   }
 }

@@ -151,7 +151,8 @@ final class MemberProxy implements SmartLifecycle {
     return running;
   }
 
-  /** Keeps the watches while Spring 7 pauses a cached test context, as the member keeps running. */
+  /** Keeps the watches while Spring pauses a cached test context, as the member keeps running. */
+  @Override
   public boolean isPauseable() {
     return false;
   }

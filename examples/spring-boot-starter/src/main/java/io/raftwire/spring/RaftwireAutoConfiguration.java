@@ -43,7 +43,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
-import org.springframework.context.annotation.PropertySource;
 
 /**
  * Gives an application with a {@link StateMachine} bean a {@link RaftNode}, and one with a {@link
@@ -72,12 +71,11 @@ import org.springframework.context.annotation.PropertySource;
  * <h2>Codecs</h2>
  *
  * <p>A {@code Codec} bean encodes its type. Other types use {@code Json.command} or {@code
- * Json.result}, which you can also call to get the same codecs for a simulation. They use Jackson 3
- * even under Spring Boot 3.5, and then need {@code jackson-annotations} 2.21 or newer, as in Spring
- * Boot 3.5.16. A stored class can use the annotations of {@code com.fasterxml.jackson.annotation}
- * and {@code tools.jackson.databind}. It cannot use the {@code JsonNode} or the databind
- * annotations of Jackson 2. Each member decodes a command by itself, so a constructor or a field's
- * initializer must not use a clock or a random number.
+ * Json.result}, which you can also call to get the same codecs for a simulation. They use Jackson
+ * 3. A stored class can use the annotations of {@code com.fasterxml.jackson.annotation} and {@code
+ * tools.jackson.databind}. It cannot use the {@code JsonNode} or the databind annotations of
+ * Jackson 2. Each member decodes a command by itself, so a constructor or a field's initializer
+ * must not use a clock or a random number.
  *
  * <h2>Groups</h2>
  *
@@ -96,14 +94,10 @@ import org.springframework.context.annotation.PropertySource;
  * again. The new node gets a new state machine from the bean's definition, so a {@code @Bean}
  * method must return a new instance each time.
  */
-@AutoConfiguration(
-    before = ApplicationAvailabilityAutoConfiguration.class,
-    beforeName =
-        "org.springframework.boot.actuate.autoconfigure.availability.AvailabilityProbesAutoConfiguration")
+@AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @Conditional(RaftwireAutoConfiguration.OnStateMachine.class)
 @EnableConfigurationProperties(RaftwireProperties.class)
 @Import(SecretSanitizer.class)
-@PropertySource("classpath:META-INF/raftwire/spring-defaults.properties")
 public final class RaftwireAutoConfiguration {
 
   RaftwireAutoConfiguration() {}

@@ -101,7 +101,8 @@ final class RaftwireLifecycle implements SmartLifecycle {
     return PHASE;
   }
 
-  /** Keeps Spring 7 from pausing a cached test context, which would restart the member. */
+  /** Keeps Spring from pausing a cached test context, which would restart the member. */
+  @Override
   public boolean isPauseable() {
     return false;
   }

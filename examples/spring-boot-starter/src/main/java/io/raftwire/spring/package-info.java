@@ -5,8 +5,7 @@
  * io.raftwire.spring.RaftwireAutoConfiguration}, and the settings are {@link
  * io.raftwire.spring.RaftwireProperties}.
  *
- * <p>The same classes run on Spring Boot 3.5 and 4, so they use only the types that both have. The
- * member is started and stopped on the thread that refreshes or closes the context.
+ * <p>The member is started and stopped on the thread that refreshes or closes the context.
  */
 @NullMarked
 package io.raftwire.spring;

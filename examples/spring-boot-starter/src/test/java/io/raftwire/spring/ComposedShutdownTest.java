@@ -53,7 +53,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.test.util.ReflectionTestUtils;
-import org.springframework.util.ClassUtils;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import reactor.core.publisher.Mono;
@@ -69,23 +68,17 @@ class ComposedShutdownTest {
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-  // Spring Boot 4 has moved this interface.
-  private static final String ROUTE_PROVIDER =
-      ClassUtils.isPresent("org.springframework.boot.reactor.netty.NettyRouteProvider", null)
-          ? "org.springframework.boot.reactor.netty.NettyRouteProvider"
-          : "org.springframework.boot.web.embedded.netty.NettyRouteProvider";
   private static final String ROUTES =
       """
       import reactor.netty.http.server.HttpServerRoutes;
 
-      record PeerRoutes(Member member) implements %s {
+      record PeerRoutes(Member member) implements org.springframework.boot.reactor.netty.NettyRouteProvider {
         public HttpServerRoutes apply(HttpServerRoutes routes) {
           ((io.raftwire.http.RaftHttpTransport) member.transport).routes().accept(routes);
           return routes;
         }
       }
-      """
-          .formatted(ROUTE_PROVIDER);
+      """;
 
   private static final String FAILING =
       """

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
@@ -63,8 +64,7 @@ class LifecycleOrderTest {
 
     @EventListener
     void on(ApplicationEvent event) {
-      // Spring Boot 4 has moved this event to another package.
-      if (event.getClass().getName().endsWith("WebServerInitializedEvent")) {
+      if (event instanceof WebServerInitializedEvent) {
         node.propose(1L).block();
       } else if (event instanceof ContextClosedEvent) {
         closing.complete(null);

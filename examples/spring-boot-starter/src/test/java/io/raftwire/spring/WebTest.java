@@ -65,14 +65,14 @@ class WebTest {
       Iterator<String> events = watch.body().filter(line -> !line.isEmpty()).iterator();
       assertThat(events.next()).matches("data: ?0");
       assertResponse(context, "/add?id=a&amount=5", 200, "5");
-      assertThat(events.next()).matches("data: ?5");
+      assertThat(events.next()).isEqualTo("data: 5");
 
       context.stop();
       assertThatThrownBy(events::hasNext).isInstanceOf(UncheckedIOException.class);
 
       context.start();
       try (Stream<String> lines = http.send(get(context, "/sums"), BodyHandlers.ofLines()).body()) {
-        assertThat(lines.findFirst()).contains("data:5");
+        assertThat(lines.findFirst()).contains("data: 5");
       }
     }
   }

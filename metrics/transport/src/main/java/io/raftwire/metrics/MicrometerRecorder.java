@@ -316,8 +316,7 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
 
     /**
      * Sets tags to add to every meter, such as the member name when several members share a
-     * registry. Give all recorders of a registry the same keys, because the Prometheus registry of
-     * Micrometer 1.15 ignores a meter whose keys differ from those of its namesakes. Default: none.
+     * registry. Default: none.
      */
     public Builder tags(Iterable<Tag> tags) {
       this.tags = Tags.of(tags);

@@ -141,11 +141,6 @@ class CallerContextTest extends ClusterFixture {
       Object application =
           loader.loadClass(Application.class.getName()).getConstructor().newInstance();
       assertThat(((Callable<?>) application).call()).isSameAs(loader);
-      // JDK 17 keeps the record class whose methods it has linked last.
-      record Other(String name) {}
-      Other other = new Other("other");
-      assertThat(other).isEqualTo(new Other("other")).hasSameHashCodeAs(other);
-      assertThat(other.toString()).contains("other");
       return new WeakReference<>(loader);
     } finally {
       Thread.currentThread().setContextClassLoader(before);

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -12,6 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * Combines what the members report of themselves and of their ends of the links, as the dashboard's
@@ -38,7 +38,7 @@ record ClusterState(Map<String, JsonNode> reports) {
   /** A member cannot see that an unreachable peer runs, so the other reports correct its phase. */
   private String phase(String id, String peer) {
     JsonNode end = end(id, peer);
-    String phase = end.path("phase").asText();
+    String phase = end.path("phase").asString("");
     if (phase.isEmpty() || phase.equals("JOINING")) {
       return phase;
     } else if (age(end) >= CONNECT_MILLIS && hasRun(peer)) {
@@ -58,11 +58,12 @@ record ClusterState(Map<String, JsonNode> reports) {
     return reports.keySet().stream()
         .map(other -> end(other, id))
         .filter(
-            end -> FLOWING.contains(end.path("state").asText()) && !is(end, "phase", "STOPPED"));
+            end ->
+                FLOWING.contains(end.path("state").asString("")) && !is(end, "phase", "STOPPED"));
   }
 
   private static long age(JsonNode end) {
-    return end.path("age").asLong();
+    return end.path("age").asLong(0);
   }
 
   /** Nodes keep a removed member as a peer for some seconds, so that it learns of its removal. */
@@ -75,12 +76,12 @@ record ClusterState(Map<String, JsonNode> reports) {
   /** Returns a member's condition, or what the others know of one that does not report. */
   String member(String id) {
     String state =
-        reports.containsKey(id) ? report(id).path("condition").asText("running") : absence(id);
+        reports.containsKey(id) ? report(id).path("condition").asString("running") : absence(id);
     return state + (receivesSnapshot(id) ? ", receives a snapshot" : "");
   }
 
   private boolean receivesSnapshot(String id) {
-    return report(id).path("snapshots").findValuesAsText("direction").contains("receive")
+    return report(id).path("snapshots").findValuesAsString("direction").contains("receive")
         || reports.values().stream()
             .flatMap(report -> report.path("snapshots").valueStream())
             .anyMatch(one -> is(one, "direction", "send") && is(one, "peer", id));
@@ -144,24 +145,25 @@ record ClusterState(Map<String, JsonNode> reports) {
   private boolean expects(String id, String peer) {
     return end(id, peer).isObject()
         ? !phase(id, peer).isEmpty()
-        : !report(id).path("condition").asText("ready").equals("ready");
+        : !report(id).path("condition").asString("ready").equals("ready");
   }
 
   private static String combine(JsonNode own, JsonNode other) {
     JsonNode known = own.isObject() ? own : other;
-    String state = known.path("state").asText("unknown");
+    String state = known.path("state").asString("unknown");
     if (known.has("blocked") && (own.isObject() ? FLOWING.contains(state) : !isCut(other))) {
       return "blocked";
-    } else if (state.equals("connected") && other.path("thin").asBoolean()) {
+    } else if (state.equals("connected") && other.path("thin").asBoolean(false)) {
       return "saturated";
     } else if (own.isObject()) {
-      return isCut(own) && FLOWING.contains(other.path("state").asText()) ? "one-way" : state;
+      return isCut(own) && FLOWING.contains(other.path("state").asString("")) ? "one-way" : state;
     }
     return other.isObject() && !isCut(other) ? "connected" : state;
   }
 
   private static boolean drops(JsonNode sender, JsonNode receiver) {
-    return sender.path("dropsSent").asBoolean() || receiver.path("dropsReceived").asBoolean();
+    return sender.path("dropsSent").asBoolean(false)
+        || receiver.path("dropsReceived").asBoolean(false);
   }
 
   private static boolean isCut(JsonNode end) {
@@ -169,7 +171,7 @@ record ClusterState(Map<String, JsonNode> reports) {
   }
 
   private static boolean is(JsonNode object, String field, String value) {
-    return object.path(field).asText().equals(value);
+    return object.path(field).asString("").equals(value);
   }
 
   /** Returns the role of a member, but not of a host. Its own report decides whether it votes. */
@@ -193,8 +195,8 @@ record ClusterState(Map<String, JsonNode> reports) {
   // A deposed leader may not know of its successor yet.
   private Optional<String> leader() {
     return reports.keySet().stream()
-        .filter(id -> report(id).path("gauges").path("member.leader/" + id).asInt() == 1)
-        .max(Comparator.comparing(id -> report(id).path("gauges").path("node.term").asLong()));
+        .filter(id -> report(id).path("gauges").path("member.leader/" + id).asInt(0) == 1)
+        .max(Comparator.comparing(id -> report(id).path("gauges").path("node.term").asLong(0)));
   }
 
   /** Returns the lag that the leader reports for a member, or the largest of a host's replicas. */

@@ -5,11 +5,6 @@ package io.raftwire.examples.admin;
 import static io.raftwire.TransportRecorder.MAX_REPORT_CHARS;
 import static java.util.stream.Collectors.toMap;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.raftwire.ClusterId;
@@ -41,6 +36,11 @@ import picocli.CommandLine.Help.Ansi;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.netty.http.client.HttpClient;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Shows what the dashboard's "Cluster" section shows, from the same reports. It requests them from
@@ -184,7 +184,7 @@ final class ClusterWatch {
           "the report of %s is from cluster %s (expected: %s)"
               .formatted(url, response.cluster(), cluster);
     } else if (!response.report().isMissingNode()) {
-      String id = response.report().path("id").asText();
+      String id = response.report().path("id").asString("");
       reports.put(id, response.report());
       reportedAt.put(id, response.nanos());
     }
@@ -197,7 +197,8 @@ final class ClusterWatch {
         .propertyStream()
         .collect(
             toMap(
-                Map.Entry::getKey, link -> PeerUrls.parse(link.getValue().path("urls").asText())));
+                Map.Entry::getKey,
+                link -> PeerUrls.parse(link.getValue().path("urls").asString(""))));
   }
 
   private Mono<Response> request(PeerUrl url, Duration timeout) {
@@ -242,7 +243,7 @@ final class ClusterWatch {
 
   private static Response received(String header, JsonNode report) {
     // Clusters of hosts may share the transport's id, so a host's report names the catalog's.
-    String id = report.path("cluster").asText(header);
+    String id = report.path("cluster").asString(header);
     return new Response(ClusterId.parse(id).toString(), report, System.nanoTime(), null, false);
   }
 
@@ -291,14 +292,14 @@ final class ClusterWatch {
     JsonNode own = state.report(id).path("gauges");
     JsonNode free = own.path("node.disk.free");
     String leads =
-        "leads " + own.path("host.leaders").asLong() + " of " + own.path("host.groups").asLong();
+        "leads " + own.path("host.leaders").asLong(0) + " of " + own.path("host.groups").asLong(0);
     return Terminal.object()
         .put("id", id)
         .put("state", (isRefusing(id) ? Verdict.REFUSING : state.member(id)) + silence(id))
         .put("url", urls.containsKey(id) ? urls.get(id).toString() : null)
         .put("role", own.has("host.groups") ? leads : state.role(id))
         .put("lag", state.lag(id))
-        .put("freeDisk", free.isNumber() ? bytes(free.asDouble()) : null);
+        .put("freeDisk", free.isNumber() ? bytes(free.asDouble(0)) : null);
   }
 
   private boolean isRefusing(String id) {
@@ -326,11 +327,11 @@ final class ClusterWatch {
     JsonNode own = cluster.end(from, to);
     JsonNode other = cluster.end(to, from);
     JsonNode roundTrip = (own.isObject() ? own : other).path("rtt");
-    double saved = own.path("saved").asDouble();
+    double saved = own.path("saved").asDouble(0);
     // The sender's count includes what waits in its buffers, so it is only the fallback.
     return (state.equals("saturated") ? "saturated, " : "")
         + (other.isObject() ? rate(to, from, "received") : rate(from, to, "sent"))
-        + (roundTrip.isNumber() ? format(", %.1f ms", 1e3 * roundTrip.asDouble()) : "")
+        + (roundTrip.isNumber() ? format(", %.1f ms", 1e3 * roundTrip.asDouble(0)) : "")
         + (saved > 0 ? ", " + bytes(saved) + " saved" : "");
   }
 
@@ -340,8 +341,8 @@ final class ClusterWatch {
     JsonNode link = now.path("links").path(peer);
     JsonNode before = report(previous, id);
     JsonNode earlier = before.path("links").path(peer).path(count);
-    long added = link.path(count).asLong() - earlier.asLong();
-    long millis = now.path("time").asLong() - before.path("time").asLong();
+    long added = link.path(count).asLong(0) - earlier.asLong(0);
+    long millis = now.path("time").asLong(0) - before.path("time").asLong(0);
     return (earlier.isNumber() && added >= 0 && millis > 0 ? bytes(1e3 * added / millis) : "?")
         + "/s";
   }
@@ -355,9 +356,9 @@ final class ClusterWatch {
             JsonNode gauges = report.path("gauges");
             groups.add(
                 new Group(
-                    gauges.path("host.busiest.group/send/" + rank).asLong(),
+                    gauges.path("host.busiest.group/send/" + rank).asLong(0),
                     host,
-                    gauges.path("host.busiest.bytes.per.second/send/" + rank).asDouble()));
+                    gauges.path("host.busiest.bytes.per.second/send/" + rank).asDouble(0)));
           }
         });
     return groups.stream()

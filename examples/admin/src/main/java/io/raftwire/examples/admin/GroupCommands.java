@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.admin;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.raft.admin.RaftAdmin;
@@ -23,6 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The commands that change one group of the hosts. */
 @Command(

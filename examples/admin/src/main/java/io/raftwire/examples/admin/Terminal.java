@@ -2,10 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -28,6 +24,10 @@ import picocli.CommandLine.ScopeType;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Prints results as tables or as JSON, shows progress, and asks for confirmations. */
 final class Terminal {
@@ -210,12 +210,12 @@ final class Terminal {
     if (value.isNull() || (value.isArray() && value.isEmpty())) {
       return "-";
     }
-    if (value.isContainerNode()) {
+    if (value.isContainer()) {
       List<String> parts = new ArrayList<>();
       value.forEach(part -> parts.add(cell(part)));
       return value.isArray() ? shorten(parts) : String.join(" ", parts);
     }
-    return value.isBoolean() ? (value.asBoolean() ? "yes" : "no") : printable(value.asText());
+    return value.isBoolean() ? (value.asBoolean() ? "yes" : "no") : printable(value.asString());
   }
 
   /** Returns the first elements of a list, and the number of the others. */

@@ -5,7 +5,6 @@ package io.raftwire.examples.admin;
 import static io.raftwire.examples.admin.Lab.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
@@ -42,6 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
+import tools.jackson.databind.JsonNode;
 
 /** The tool on the directories of a composed service, whose members run on real sockets. */
 @Tag("long")
@@ -184,10 +184,10 @@ class AdminComposedTest {
     three.forEach(Part::close);
 
     JsonNode found = lab.json("inspect", directory);
-    assertThat(found.get("kind").asText()).isEqualTo("composed");
-    assertThat(found.get("id").asText()).isEqualTo("1");
-    assertThat(found.get("cluster").asText()).isEqualTo(cluster.toString());
-    assertThat(found.at("/groups/0/members").findValuesAsText("url"))
+    assertThat(found.get("kind").asString()).isEqualTo("composed");
+    assertThat(found.get("id").asString()).isEqualTo("1");
+    assertThat(found.get("cluster").asString()).isEqualTo(cluster.toString());
+    assertThat(found.at("/groups/0/members").findValuesAsString("url"))
         .containsExactly(lab.url(1), lab.url(2), lab.url(3));
     assertThat(lab.ok("dump", directory))
         .contains("AddNode 1 " + lab.url(1), "LeaveJoint", "founding id ")
@@ -276,7 +276,7 @@ class AdminComposedTest {
     Part mistaken = new Part(4, 4, lab.directory(4), wrong);
     mistaken.raft.status().block(PATIENCE);
     mistaken.close();
-    assertThat(lab.json("inspect", lab.directory(4)).get("cluster").asText())
+    assertThat(lab.json("inspect", lab.directory(4)).get("cluster").asString())
         .isEqualTo(wrong.toString());
 
     assertThat(new Part(4).read()).isEqualTo("a");

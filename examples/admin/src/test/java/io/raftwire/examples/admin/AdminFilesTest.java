@@ -4,7 +4,6 @@ package io.raftwire.examples.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.raft.admin.RaftFiles;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.JsonNode;
 
 @Timeout(120)
 class AdminFilesTest {
@@ -92,7 +92,7 @@ class AdminFilesTest {
           .isBetween(snapshot.index(), status.commitIndex());
       assertThat(group.get("lastTerm").asLong()).isEqualTo(status.term());
       assertThat(group.get("snapshots")).hasToString("[" + snapshot.index() + "]");
-      assertThat(group.findValuesAsText("role")).containsExactly("voter", "learner");
+      assertThat(group.findValuesAsString("role")).containsExactly("voter", "learner");
       assertThat(lab.ok("verify", directory)).contains("intact");
       assertThat(lab.ok("dump", directory))
           .contains("AddLearnerNode 2 " + lab.url(2), "request id order-7");
@@ -112,7 +112,7 @@ class AdminFilesTest {
                     1,
                     "force-new-cluster",
                     directory,
-                    "--cluster=" + group.get("cluster").asText(),
+                    "--cluster=" + group.get("cluster").asString(),
                     "-y"))
             .contains("is damaged");
         flip(file, 40);

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.raft.host.RaftHost;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
+import tools.jackson.databind.JsonNode;
 
 @Tag("long")
 @Timeout(120)
@@ -103,15 +103,15 @@ class AdminHostTest {
       lab.ok("transfer-leadership", "@1", "--group=2", lab.url(2));
       Lab.await(() -> lab.run("", "status", "@1", "--group=2", "--check").code() == 0);
       JsonNode groups = lab.json("groups", "@1").get("groups");
-      assertThat(groups.findValuesAsText("group")).containsExactly("1", "2", "3", "4");
-      assertThat(groups.at("/1/leader").asText()).isEqualTo("2");
+      assertThat(groups.findValuesAsString("group")).containsExactly("1", "2", "3", "4");
+      assertThat(groups.at("/1/leader").asString()).isEqualTo("2");
       assertThat(groups.at("/1/maxLag").isNumber()).isTrue();
       assertThat(groups.at("/2/voters")).hasToString("[\"2\",\"3\",\"4\"]");
       assertThat(groups.at("/2/here").isNull()).isTrue();
       Path file = root.resolve("backup");
-      assertThat(lab.json("backup", "@1", "--group=4,3", file).findValuesAsText("group"))
+      assertThat(lab.json("backup", "@1", "--group=4,3", file).findValuesAsString("group"))
           .containsExactly("3", "4");
-      assertThat(lab.json("backup", "@1", file, "-y").findValuesAsText("group"))
+      assertThat(lab.json("backup", "@1", file, "-y").findValuesAsString("group"))
           .containsExactly("1", "2", "3", "4");
 
       assertThat(lab.fails(1, "group", "move-replica", "@1", "9", "2", "1")).contains("group: 9");
@@ -141,7 +141,7 @@ class AdminHostTest {
       lab.ok("group", "delete", "@1", "4", "-y");
       lab.awaitCheck(1);
       JsonNode status = lab.json("status", "@1");
-      assertThat(status.get("hosts").findValuesAsText("id")).containsExactly("1", "2", "5");
+      assertThat(status.get("hosts").findValuesAsString("id")).containsExactly("1", "2", "5");
       assertThat(status.get("groups").asInt()).isEqualTo(3);
     }
   }
@@ -176,7 +176,7 @@ class AdminHostTest {
 
       host(3).stop().block(Lab.PATIENCE);
       lab.fails(4, "status", "@1", "--check");
-      assertThat(lab.json("status", "@1").at("/hosts/2/state").asText()).isEqualTo("down");
+      assertThat(lab.json("status", "@1").at("/hosts/2/state").asString()).isEqualTo("down");
       Lab.await(() -> lab.json("status", "@1").get("atRisk").toString().equals("[1,2]"));
 
       join(lab, 3);
@@ -184,7 +184,7 @@ class AdminHostTest {
       host(3).stopGroup(2).block(Lab.PATIENCE);
       lab.fails(4, "status", "@1", "--check");
       lab.awaitProblems(1, "host 3 has no ready voter of group 2", "groups that are at risk: 2");
-      assertThat(lab.json("status", "@1").at("/hosts/2/state").asText()).isEqualTo("ready");
+      assertThat(lab.json("status", "@1").at("/hosts/2/state").asString()).isEqualTo("ready");
 
       host(2).stopGroup(2).block(Lab.PATIENCE);
       for (int id = 1; id <= 3; id++) {
@@ -251,7 +251,7 @@ class AdminHostTest {
       deploy(lab, 1, 2, 3);
       create(1, 1, 1, 3);
       host(3).kill().block(Lab.PATIENCE);
-      String ended = lab.json("groups", "@1").at("/groups/0/cluster").asText();
+      String ended = lab.json("groups", "@1").at("/groups/0/cluster").asString();
 
       assertThat(lab.fails(1, "group", "force", "@1", "1", "--cluster=abc", "-y")).contains(ended);
       lab.ok("group", "force", "@1", "1", "--cluster", ended, "-y");
@@ -303,13 +303,13 @@ class AdminHostTest {
       create(0, 259, 1);
       Path file = root.resolve("backup");
       List<String> all = LongStream.range(0, 260).mapToObj(Long::toString).toList();
-      assertThat(lab.json("backup", "@1", file).findValuesAsText("group")).isEqualTo(all);
+      assertThat(lab.json("backup", "@1", file).findValuesAsString("group")).isEqualTo(all);
       host(1).stopGroup(258).block(Lab.PATIENCE);
       JsonNode groups = lab.json("groups", "@1").get("groups");
-      assertThat(groups.findValuesAsText("group")).isEqualTo(all);
-      assertThat(groups.at("/258/here").asText()).isEqualTo("not running");
+      assertThat(groups.findValuesAsString("group")).isEqualTo(all);
+      assertThat(groups.at("/258/here").asString()).isEqualTo("not running");
       assertThat(lab.fails(1, "backup", "@1", file, "-y")).contains("groups [258]");
-      assertThat(lab.json("verify", root.resolve("host-1")).findValuesAsText("group"))
+      assertThat(lab.json("verify", root.resolve("host-1")).findValuesAsString("group"))
           .isEqualTo(all);
       assertThat(lab.ok("dump", root.resolve("host-1"))).doesNotContain("group -");
       assertThat(lab.ok("dump", root.resolve("host-1"), "--group=7").lines())
@@ -400,7 +400,7 @@ class AdminHostTest {
       hosts.put(1, lab.host(1, 1, "restored", 1, 2));
       Lab.await(host(1)::isReady);
       awaitVoters(1, 1, 1);
-      assertThat(lab.json("status", "@1").at("/hosts/1/state").asText()).isEqualTo("lost");
+      assertThat(lab.json("status", "@1").at("/hosts/1/state").asString()).isEqualTo("lost");
       lab.fails(4, "status", "@1", "--check");
 
       lab.ok("group", "delete", "@1", "2", "-y");

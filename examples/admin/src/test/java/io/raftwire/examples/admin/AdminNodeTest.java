@@ -10,7 +10,6 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
@@ -38,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
+import tools.jackson.databind.JsonNode;
 
 @Tag("long")
 @Timeout(120)
@@ -75,7 +75,7 @@ class AdminNodeTest {
 
       lab.ok("member", "add", "@1", "--learner", lab.url(9));
       JsonNode members = lab.json("member", "list", "@1");
-      assertThat(members.findValuesAsText("version")).containsExactlyInAnyOrder("4", "0");
+      assertThat(members.findValuesAsString("version")).containsExactlyInAnyOrder("4", "0");
       assertThat(members.get("minVersion").asInt()).isZero();
     }
   }
@@ -86,18 +86,18 @@ class AdminNodeTest {
       List<RaftNode<Long, Long, Lab.Sum>> nodes = lab.cluster(0, 1, 2, 3);
       Lab.await(() -> lab.run("", "status", "@2", "--check").code() == 0);
       JsonNode status = lab.json("status", "@2");
-      assertThat(status.get("members").findValuesAsText("url"))
+      assertThat(status.get("members").findValuesAsString("url"))
           .containsExactly(lab.url(1), lab.url(2), lab.url(3));
-      assertThat(status.findValuesAsText("role"))
+      assertThat(status.findValuesAsString("role"))
           .containsExactlyInAnyOrder("leader", "follower", "follower");
-      assertThat(lab.ok("status", "@1")).contains(status.get("cluster").asText(), "LAST CONTACT");
+      assertThat(lab.ok("status", "@1")).contains(status.get("cluster").asString(), "LAST CONTACT");
 
-      assertThat(lab.json("transfer-leadership", "@1", lab.url(3)).get("leader").asText())
+      assertThat(lab.json("transfer-leadership", "@1", lab.url(3)).get("leader").asString())
           .isEqualTo("3");
       Lab.await(() -> nodes.get(2).status().isLeader());
 
-      String id = lab.json("member", "add", "@1", "--learner", lab.url(9)).get("member").asText();
-      assertThat(lab.json("member", "add", "@1", "--learner", lab.url(9)).get("member").asText())
+      String id = lab.json("member", "add", "@1", "--learner", lab.url(9)).get("member").asString();
+      assertThat(lab.json("member", "add", "@1", "--learner", lab.url(9)).get("member").asString())
           .isEqualTo(id);
       lab.ok("member", "update", "@1", id, lab.url(8));
       assertThat(lab.fails(3, "member", "remove", "@1", lab.url(8))).contains(id, "--yes");
@@ -114,16 +114,16 @@ class AdminNodeTest {
       Lab.await(
           () ->
               lab.json("member", "list", "@1")
-                  .findValuesAsText("id")
+                  .findValuesAsString("id")
                   .equals(List.of("1", "2", "4")));
       assertThat(lab.ok("member", "list", "@1")).doesNotContain("learner");
 
       Mono.when(nodes.get(1).kill(), fourth.kill()).block(Lab.PATIENCE);
       Lab.await(() -> nodes.get(0).status().leader().isEmpty());
       JsonNode alone = lab.json("status", "@1");
-      assertThat(alone.get("state").asText()).isEqualTo("no leader");
-      assertThat(alone.findValuesAsText("ready")).containsExactly("false", "null", "null");
-      assertThat(alone.findValuesAsText("reason")).containsExactly("no leader", "null", "null");
+      assertThat(alone.get("state").asString()).isEqualTo("no leader");
+      assertThat(alone.findValuesAsString("ready")).containsExactly("false", "null", "null");
+      assertThat(alone.findValuesAsString("reason")).containsExactly("no leader", "null", "null");
       assertThat(alone.at("/members/0/commitIndex").asLong())
           .isEqualTo(nodes.get(0).status().commitIndex());
       lab.fails(4, "status", "@1", "--check");
@@ -213,18 +213,18 @@ class AdminNodeTest {
       lab.init(1);
       Lab.await(() -> first.status().ready());
       first.propose(42L).block(Lab.PATIENCE);
-      String added = lab.json("member", "add", "@1", lab.url(2)).get("member").asText();
+      String added = lab.json("member", "add", "@1", lab.url(2)).get("member").asString();
       RaftNode<Long, Long, Lab.Sum> second = lab.startGenerated(2, 1);
       Lab.await(() -> second.status().members().voters().contains(MemberId.parse(added)));
       assertThat(second.id()).hasToString(added);
-      assertThat(lab.json("inspect", lab.directory(2)).get("id").asText()).isEqualTo(added);
+      assertThat(lab.json("inspect", lab.directory(2)).get("id").asString()).isEqualTo(added);
       JsonNode cluster = lab.json("status", "@2").get("cluster");
 
       Path file = root.resolve("backup");
       lab.ok("backup", "@2", file);
       lab.ok("restore", file, lab.directory(3));
       Mono.when(first.kill(), second.kill()).block(Lab.PATIENCE);
-      lab.ok("force-new-cluster", lab.directory(2), "--cluster", cluster.asText(), "-y");
+      lab.ok("force-new-cluster", lab.directory(2), "--cluster", cluster.asString(), "-y");
       for (int n : List.of(2, 3)) {
         RaftNode<Long, Long, Lab.Sum> node = lab.startGenerated(n, n);
         Lab.await(() -> node.status().ready());
@@ -316,7 +316,7 @@ class AdminNodeTest {
           .start()
           .block(Lab.PATIENCE);
       JsonNode status = lab.json("status", "@1");
-      assertThat(status.get("state").asText()).isEqualTo("waiting for a cluster");
+      assertThat(status.get("state").asString()).isEqualTo("waiting for a cluster");
       assertThat(status.get("cluster").isNull()).isTrue();
       lab.fails(4, "status", "@1", "--check");
       assertThat(lab.fails(1, "snapshot", "@1")).contains("waits for a cluster", "init");
@@ -395,7 +395,7 @@ class AdminNodeTest {
 
       Lab.Result result = lab.run("", "status", "@2", "--check", "--json");
       assertThat(result.code()).isEqualTo(4);
-      assertThat(Lab.parse(result.out()).findValuesAsText("ready"))
+      assertThat(Lab.parse(result.out()).findValuesAsString("ready"))
           .containsExactly("true", "false");
     }
   }

@@ -4,7 +4,6 @@ package io.raftwire.examples.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftwire.MemberId;
 import io.raftwire.raft.catalog.GroupHealth;
 import io.raftwire.raft.host.RaftHost;
@@ -21,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 @Tag("long")
 @Timeout(120)
@@ -43,13 +43,13 @@ class AdminPlacementTest {
       lab.awaitCheck(1);
       lab.awaitCheck(3);
       JsonNode rows = lab.json("status", "@3").get("hosts");
-      assertThat(rows.findValuesAsText("zone")).containsExactly("a", "a", "a", "b", "c");
-      assertThat(rows.findValuesAsText("replicas")).containsExactly("2", "2", "2", "6", "6");
-      assertThat(rows.findValuesAsText("catalog"))
+      assertThat(rows.findValuesAsString("zone")).containsExactly("a", "a", "a", "b", "c");
+      assertThat(rows.findValuesAsString("replicas")).containsExactly("2", "2", "2", "6", "6");
+      assertThat(rows.findValuesAsString("catalog"))
           .containsExactly("voter", "learner", "learner", "voter", "voter");
 
       hosts.get(2).createGroup(6, Set.of(MemberId.of(2), MemberId.of(3), MemberId.of(4))).block();
-      assertThat(lab.json("groups", "@3").get("groups").findValuesAsText("pinned"))
+      assertThat(lab.json("groups", "@3").get("groups").findValuesAsString("pinned"))
           .containsExactly("false", "false", "false", "false", "false", "false", "true");
       lab.awaitProblems(3, "groups that would stop with zone a: 6");
       hosts.get(2).stopGroup(6).then(hosts.get(3).stopGroup(6)).block(Lab.PATIENCE);

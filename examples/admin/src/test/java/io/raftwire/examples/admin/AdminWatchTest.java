@@ -5,7 +5,6 @@ package io.raftwire.examples.admin;
 import static io.raftwire.TransportRecorder.MAX_REPORT_CHARS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftwire.metrics.node.RaftwireMetrics;
 import io.raftwire.raft.host.RaftHost;
@@ -36,6 +35,7 @@ import reactor.core.publisher.Mono;
 import reactor.netty.DisposableServer;
 import reactor.netty.http.server.HttpServer;
 import reactor.util.retry.Retry;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The tool prints once a second, and each test waits for several outputs, so they all run at once.
@@ -96,7 +96,7 @@ class AdminWatchTest {
                   values(now, "state").equals(List.of("ready", "ready", "ready"))
                       && values(now, "role").contains("leader")
                       && now.at("/links/1/to 3")
-                          .asText()
+                          .asString()
                           .matches(".*[\\d.]+ (Ki)?B/s, [\\d.]+ ms"));
       assertThat(values(all, "url")).containsExactly(lab.url(1), lab.url(2), lab.url(3));
       assertThat(values(all, "freeDisk")).allMatch(free -> free.matches("[\\d.]+ [MGT]iB"));
@@ -104,10 +104,10 @@ class AdminWatchTest {
       nodes.get(0).kill().then(nodes.get(1).kill()).block(Lab.PATIENCE);
       await(
           now ->
-              now.at("/members/0/state").asText().matches("unknown, last report \\d+ s ago")
-                  && now.at("/members/2/state").asText().contains("leader")
+              now.at("/members/0/state").asString().matches("unknown, last report \\d+ s ago")
+                  && now.at("/members/2/state").asString().contains("leader")
                   && now.at("/members/0/lag").isNull());
-      await(now -> now.at("/links/2/to 1").asText().equals("cut"));
+      await(now -> now.at("/links/2/to 1").asString().equals("cut"));
     }
   }
 
@@ -129,7 +129,7 @@ class AdminWatchTest {
       await(
           now -> {
             group.propose(1L).onErrorComplete().block(Lab.PATIENCE);
-            return now.path("busiest").findValuesAsText("busiestGroup").contains("7");
+            return now.path("busiest").findValuesAsString("busiestGroup").contains("7");
           });
 
       hosts.get(2).kill().block(Lab.PATIENCE);
@@ -167,10 +167,10 @@ class AdminWatchTest {
     String error = "the report of " + url + " is too long (expected: at most 1048576 characters)";
     try (Lab lab = new Lab(root, false)) {
       watch("--url=" + url);
-      await(now -> now.path("reporting").asText().equals("1 of 1"));
+      await(now -> now.path("reporting").asString().equals("1 of 1"));
 
       padding.updateAndGet(spaces -> spaces + " ");
-      await(now -> now.path("error").asText().equals(error));
+      await(now -> now.path("error").asString().equals(error));
       assertThat(lab.fails(1, "status", "--url=" + url, "--watch", TIMEOUT)).contains(error);
     } finally {
       member.disposeNow();
@@ -185,7 +185,7 @@ class AdminWatchTest {
     awaitForeignReport();
 
     clusters.put(2, "0");
-    await(now -> now.path("reporting").asText().equals("2 of 2"));
+    await(now -> now.path("reporting").asString().equals("2 of 2"));
   }
 
   @Test
@@ -203,15 +203,15 @@ class AdminWatchTest {
     String error = "the report of " + urls.get(2) + " is from cluster b (expected: a)";
     await(
         now ->
-            now.path("reporting").asText().equals("1 of 2")
-                && now.path("error").asText().equals(error));
+            now.path("reporting").asString().equals("1 of 2")
+                && now.path("error").asString().equals(error));
   }
 
   @Test
   void showsTheRateThatTheReceiverCounts() {
     watchFakeMembers();
 
-    await(now -> now.at("/links/0/to 2").asText().equals("500.0 B/s, 2.0 ms, 3.0 KiB saved"));
+    await(now -> now.at("/links/0/to 2").asString().equals("500.0 B/s, 2.0 ms, 3.0 KiB saved"));
   }
 
   @Test
@@ -224,7 +224,7 @@ class AdminWatchTest {
     awaitOnlyFirstWithLinks("1000.0 B/s, 2.0 ms, 3.0 KiB saved", "500.0 B/s, 2.0 ms");
 
     secondHangs = false;
-    await(now -> now.path("reporting").asText().equals("2 of 2"));
+    await(now -> now.path("reporting").asString().equals("2 of 2"));
   }
 
   @Test
@@ -234,7 +234,7 @@ class AdminWatchTest {
 
     secondIsRemoved = true;
     clusters.remove(2);
-    await(now -> now.path("reporting").asText().equals("1 of 1"));
+    await(now -> now.path("reporting").asString().equals("1 of 1"));
     awaitMoreOutputsThanRequestsToSecond();
   }
 
@@ -247,9 +247,9 @@ class AdminWatchTest {
   private void awaitOnlyFirstWithLinks(String toSecond, String fromSecond) {
     await(
         now ->
-            now.path("reporting").asText().equals("1 of 2")
-                && now.at("/links/0/to 2").asText().equals(toSecond)
-                && now.at("/links/1/to 1").asText().equals(fromSecond));
+            now.path("reporting").asString().equals("1 of 2")
+                && now.at("/links/0/to 2").asString().equals(toSecond)
+                && now.at("/links/1/to 1").asString().equals(fromSecond));
   }
 
   @Test
@@ -260,11 +260,11 @@ class AdminWatchTest {
     awaitOnlyFirstWithLinks("1000.0 B/s, 2.0 ms, 3.0 KiB saved", "500.0 B/s, 2.0 ms");
 
     clusters.remove(1);
-    JsonNode none = await(now -> now.path("reporting").asText().startsWith("0 of"));
+    JsonNode none = await(now -> now.path("reporting").asString().startsWith("0 of"));
     assertThat(values(none, "state"))
         .hasSize(2)
         .allMatch(state -> state.matches("unknown, last report \\d+ s ago"));
-    assertThat(none.at("/links/0/to 2").asText()).isEqualTo("unknown");
+    assertThat(none.at("/links/0/to 2").asString()).isEqualTo("unknown");
   }
 
   private void watchFakeMembers() {
@@ -294,7 +294,7 @@ class AdminWatchTest {
       urls.put(id, "http://127.0.0.1:" + member.port());
     }
     watch("--url=" + urls.get(1));
-    await(now -> now.path("reporting").asText().equals("2 of 2"));
+    await(now -> now.path("reporting").asString().equals("2 of 2"));
   }
 
   private String fakeReport(int id, long seconds) {
@@ -334,6 +334,6 @@ class AdminWatchTest {
   }
 
   private static List<String> values(JsonNode output, String field) {
-    return output.path("members").findValuesAsText(field);
+    return output.path("members").findValuesAsString(field);
   }
 }

@@ -6,8 +6,6 @@ import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.File;
 import java.io.IOException;
 import java.util.Map;
@@ -16,6 +14,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Runs the cases that the dashboard's cluster-states.test.js runs too. */
 class ClusterStateTest {
@@ -28,7 +28,7 @@ class ClusterStateTest {
     return new ObjectMapper()
         .readTree(CASES)
         .valueStream()
-        .map(one -> dynamicTest(one.path("name").asText(), () -> check(one)));
+        .map(one -> dynamicTest(one.path("name").asString(), () -> check(one)));
   }
 
   private static void check(JsonNode one) {
@@ -47,6 +47,6 @@ class ClusterStateTest {
   private static void check(JsonNode expected, Function<String, @Nullable Object> actual) {
     expected.forEachEntry(
         (key, value) ->
-            assertThat(String.valueOf(actual.apply(key))).as(key).isEqualTo(value.asText()));
+            assertThat(String.valueOf(actual.apply(key))).as(key).isEqualTo(value.asString()));
   }
 }

@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
 import reactor.netty.ByteBufMono;
 import reactor.netty.http.client.HttpClient;
+import tools.jackson.databind.JsonNode;
 
 @Tag("interop")
 @Timeout(300)
@@ -108,7 +108,7 @@ class EtcdCertificateInteropTest {
             "--listen-peer-urls=" + etcdUrl,
             "--initial-advertise-peer-urls=" + etcdUrl,
             "--initial-cluster=etcd=" + etcdUrl);
-    flags.forEach(flag -> etcd.command().add(flag.asText()));
+    flags.forEach(flag -> etcd.command().add(flag.asString()));
     try {
       return etcd.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     } catch (IOException e) {
@@ -130,7 +130,7 @@ class EtcdCertificateInteropTest {
   }
 
   private static long id(JsonNode decimal) {
-    return Long.parseUnsignedLong(decimal.asText());
+    return Long.parseUnsignedLong(decimal.asString());
   }
 
   private static boolean hasStream(Path log, String role) {

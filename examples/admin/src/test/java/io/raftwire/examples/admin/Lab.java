@@ -4,8 +4,6 @@ package io.raftwire.examples.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.raftwire.ClusterId;
@@ -28,7 +26,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringReader;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +44,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Members on the loopback interface, and the tool. */
 final class Lab implements AutoCloseable {
@@ -221,7 +220,7 @@ final class Lab implements AutoCloseable {
         () -> {
           Result result = run("", "status", "@" + n, "--check", "--json");
           return result.code() == 4
-              && parse(result.out()).findValuesAsText("problem").equals(List.of(problems));
+              && parse(result.out()).findValuesAsString("problem").equals(List.of(problems));
         });
   }
 
@@ -285,11 +284,7 @@ final class Lab implements AutoCloseable {
   }
 
   static JsonNode parse(String json) {
-    try {
-      return new ObjectMapper().readTree(json);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return new ObjectMapper().readTree(json);
   }
 
   String fails(int code, Object... words) {

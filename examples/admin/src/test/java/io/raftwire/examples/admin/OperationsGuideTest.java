@@ -131,7 +131,7 @@ class OperationsGuideTest {
             }
           }
           if (line.contains("--check") && line.contains("$(url 6)")) {
-            assertThat(lab.json("status", "@6").get("hosts").findValuesAsText("replicas"))
+            assertThat(lab.json("status", "@6").get("hosts").findValuesAsString("replicas"))
                 .containsExactly("3", "3", "3", "3", "3", "3");
           }
         }
@@ -174,7 +174,7 @@ class OperationsGuideTest {
   /** Returns what the line prints. */
   private String interpret(Lab lab, String line, RunbookStep step) throws IOException {
     if (line.startsWith("CLUSTER=")) {
-      cluster = lab.json("status", "@1").get("cluster").asText();
+      cluster = lab.json("status", "@1").get("cluster").asString();
       return "";
     }
     String command =

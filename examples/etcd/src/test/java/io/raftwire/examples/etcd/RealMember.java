@@ -4,8 +4,6 @@ package io.raftwire.examples.etcd;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.raftwire.examples.etcd.store.mvcc.KvHash;
 import io.raftwire.examples.etcd.testing.Ports;
@@ -21,6 +19,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** An etcd process, accessed through its JSON gateway and etcdctl. */
 public final class RealMember implements AutoCloseable {

@@ -40,7 +40,14 @@ public final class Shards {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String jar = System.getProperty("java.class.path");
     for (int id = 1; id <= 5; id++) {
-      var command = new ProcessBuilder(java, "-cp", jar, Shards.class.getName(), "" + id);
+      var command =
+          new ProcessBuilder(
+              java,
+              "--enable-native-access=ALL-UNNAMED",
+              "-cp",
+              jar,
+              Shards.class.getName(),
+              "" + id);
       Runtime.getRuntime().addShutdownHook(new Thread(command.inheritIO().start()::destroy));
     }
     ProcessHandle.current().children().forEach(host -> host.onExit().join());

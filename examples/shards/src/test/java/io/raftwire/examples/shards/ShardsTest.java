@@ -103,7 +103,7 @@ class ShardsTest {
             .replaceAll(port -> "" + (Integer.parseInt(port.group()) - 8090 + basePort))
             .replaceAll("(?m)^mvn .*", "")
             .replace("java -jar " + JAR, "\"$JAVA\" " + Shards.class.getName())
-            .replace("java -cp " + JAR, "\"$JAVA\"");
+            .replace("java --enable-native-access=ALL-UNNAMED -cp " + JAR, "\"$JAVA\"");
     Path out = directory.resolve("out");
     // The shell does not exit, so that the processes that it has started remain its descendants.
     ProcessBuilder builder =

@@ -130,7 +130,9 @@ class ComposingGuideTest {
     script.append(
         commands
             .replaceAll("(700|808|910)(\\d|\\$n)", "\\${p$1[$2]}")
-            .replace("java -cp 'target/*'", "\"$JAVA\" -XX:TieredStopAtLevel=1"));
+            .replace(
+                "java --enable-native-access=ALL-UNNAMED -cp 'target/*'",
+                "\"$JAVA\" --enable-native-access=ALL-UNNAMED -XX:TieredStopAtLevel=1"));
     Path output = directory.resolve("output");
     ProcessBuilder builder =
         new ProcessBuilder("bash", "-c", script.toString())

@@ -146,8 +146,6 @@ class ProjectArchitectureTest {
     List<Path> sources =
         mainSources("examples").stream()
             .filter(file -> !file.endsWith("module-info.java"))
-            // Without Logback on the class path, this file crashes the javac of JDK 17.
-            .filter(file -> !file.endsWith("etcd/cli/Logging.java"))
             .toList();
 
     assertThat(sources).hasSizeGreaterThan(100);

@@ -4,8 +4,6 @@ package io.raftwire.metrics.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftwire.metrics.MicrometerRecorder;
 import io.raftwire.metrics.node.Prometheus.Sample;
 import java.io.IOException;
@@ -22,6 +20,8 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Evaluates the variables and panels of the shipped dashboard the way Grafana does. */
 public final class Dashboard {
@@ -53,9 +53,9 @@ public final class Dashboard {
     assertThat(panels).isNotEmpty();
     allPanels.addAll(dashboard.findParents("targets"));
     for (JsonNode variable : dashboard.at("/templating/list")) {
-      if (variable.at("/type").asText().equals("query")) {
-        variables.put(variable.at("/name").asText(), variable.at("/query/query").asText());
-        selection.put(variable.at("/name").asText(), variable.at("/allValue").asText());
+      if (variable.at("/type").asString().equals("query")) {
+        variables.put(variable.at("/name").asString(), variable.at("/query/query").asString());
+        selection.put(variable.at("/name").asString(), variable.at("/allValue").asString());
       }
     }
     selection.put("job", job);
@@ -76,7 +76,7 @@ public final class Dashboard {
   static JsonNode panel(String title) throws IOException {
     return new ObjectMapper()
         .readTree(resource("grafana-dashboard.json")).findParents("targets").stream()
-            .filter(panel -> panel.at("/title").asText().equals(title))
+            .filter(panel -> panel.at("/title").asString().equals(title))
             .findAny()
             .orElseThrow();
   }
@@ -87,7 +87,7 @@ public final class Dashboard {
     for (JsonNode panel :
         new ObjectMapper().readTree(resource("grafana-dashboard.json")).at("/panels")) {
       if (panel.has("targets")) {
-        titles.add(panel.at("/title").asText());
+        titles.add(panel.at("/title").asString());
       }
     }
     return titles;
@@ -95,9 +95,9 @@ public final class Dashboard {
 
   private void add(JsonNode list) {
     for (JsonNode panel : list) {
-      String title = panel.at("/title").asText();
+      String title = panel.at("/title").asString();
       if (panel.has("targets")) {
-        panels.put(title, panel.at("/targets").findValuesAsText("expr"));
+        panels.put(title, panel.at("/targets").findValuesAsString("expr"));
       } else if (panel.at("/collapsed").asBoolean()) {
         collapsedRows.put(title, panel.at("/panels"));
       }
@@ -125,14 +125,14 @@ public final class Dashboard {
   public List<Sample> runAllQueries() {
     List<Sample> all = new ArrayList<>();
     for (JsonNode panel : allPanels) {
-      for (String query : panel.at("/targets").findValuesAsText("expr")) {
+      for (String query : panel.at("/targets").findValuesAsString("expr")) {
         for (Sample sample : run(query)) {
           Stream.of("channel", "class")
               .map(sample.labels()::get)
               .filter(Objects::nonNull)
               .forEach(
                   value ->
-                      assertThat(panel.at("/description").asText())
+                      assertThat(panel.at("/description").asString())
                           .as("the description of %s", panel.at("/title"))
                           .contains("`" + value + "`: "));
           all.add(sample);

@@ -84,10 +84,6 @@ class DeploymentTest {
       // So would the stack trace with which Netty notes that a native transport is unavailable.
       System.out.println("native transport: " + LoopResources.hasNativeSupport());
       WeakReference<ClassLoader> loader = deploy(args[0], Path.of(args[1]));
-      // JDK 17 keeps the record class whose methods it has linked last.
-      record Other(String name) {}
-      Other other = new Other("other");
-      System.out.println(other + " " + other.hashCode() + " " + other.equals(new Other("")));
       for (int i = 0; i < 30 && loader.get() != null; i++) {
         Thread.sleep(500); // Idle threads terminate by themselves.
         System.gc();

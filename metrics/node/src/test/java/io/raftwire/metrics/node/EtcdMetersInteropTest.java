@@ -5,8 +5,6 @@ package io.raftwire.metrics.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -38,6 +36,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Compares {@link MeterNames#ETCD} with a real etcd's {@code /metrics}. To make etcd expose every
@@ -139,7 +139,7 @@ class EtcdMetersInteropTest {
                   Http.post(
                       a.client + "/v3/cluster/member/add", "{\"peerURLs\":[\"" + b.peer + "\"]}"));
       String cluster =
-          Long.toHexString(Long.parseUnsignedLong(added.at("/header/cluster_id").asText()));
+          Long.toHexString(Long.parseUnsignedLong(added.at("/header/cluster_id").asString()));
       try (Program follower = b.start(logs, "existing", a, b)) {
         await("etcd a fails to send a snapshot")
             .atMost(Duration.ofSeconds(30))

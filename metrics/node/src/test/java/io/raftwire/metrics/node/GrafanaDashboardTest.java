@@ -4,9 +4,6 @@ package io.raftwire.metrics.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftwire.MessageClass;
 import io.raftwire.PeerChannel;
 import io.raftwire.metrics.Documented;
@@ -31,6 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Checks {@code grafana-dashboard.json} without Grafana. */
 class GrafanaDashboardTest {
@@ -50,7 +50,7 @@ class GrafanaDashboardTest {
   void read() throws IOException {
     dashboard = json.readTree(FILE.toFile());
     for (JsonNode panel : dashboard.get("panels")) {
-      if (panel.get("type").asText().equals("row")) {
+      if (panel.get("type").asString().equals("row")) {
         panel.get("panels").forEach(charts::add);
       } else {
         charts.add(panel);
@@ -72,15 +72,15 @@ class GrafanaDashboardTest {
   @Test
   void everySelectorHasTheOneSelectedJob() {
     JsonNode job = dashboard.at("/templating/list/1");
-    assertThat(job.get("name").asText()).isEqualTo("job");
+    assertThat(job.get("name").asString()).isEqualTo("job");
     assertThat(job.get("multi").asBoolean()).isFalse();
     assertThat(job.get("includeAll").asBoolean()).isFalse();
 
     // Those of panels, annotations and the other variables.
-    List<String> queries = new ArrayList<>(dashboard.findValuesAsText("expr"));
+    List<String> queries = new ArrayList<>(dashboard.findValuesAsString("expr"));
     for (JsonNode variable : dashboard.at("/templating/list")) {
       if (!variable.equals(job) && variable.has("definition")) {
-        queries.add(variable.at("/query/query").asText());
+        queries.add(variable.at("/query/query").asString());
       }
     }
     assertThat(queries)
@@ -93,7 +93,7 @@ class GrafanaDashboardTest {
 
   @Test
   void everyChannelAndClassIsExplained() {
-    assertThat(chart("Bytes by channel").get("description").asText())
+    assertThat(chart("Bytes by channel").get("description").asString())
         .contains(
             Stream.of(PeerChannel.values())
                 .filter(channel -> channel != PeerChannel.REPORT) // not shown
@@ -105,8 +105,8 @@ class GrafanaDashboardTest {
             .map(messageClass -> "`" + messageClass.label() + "`: ")
             .toList();
     for (JsonNode chart : charts) {
-      if (chart.findValuesAsText("legendFormat").toString().contains("{{class}}")) {
-        assertThat(chart.get("description").asText()).contains(classes);
+      if (chart.findValuesAsString("legendFormat").toString().contains("{{class}}")) {
+        assertThat(chart.get("description").asString()).contains(classes);
       }
     }
   }
@@ -119,24 +119,24 @@ class GrafanaDashboardTest {
     assertThat(normal.find()).isTrue();
     for (String title : List.of("Drops by reason", "Dropped bytes")) {
       JsonNode override = chart(title).at("/fieldConfig/overrides/0");
-      assertThat(chart(title).at("/targets/0/legendFormat").asText()).endsWith(" {{reason}}");
-      assertThat(override.at("/matcher/options").asText())
+      assertThat(chart(title).at("/targets/0/legendFormat").asString()).endsWith(" {{reason}}");
+      assertThat(override.at("/matcher/options").asString())
           .isEqualTo("/.* (" + normal.group(1) + ")$/");
-      assertThat(override.at("/properties/0/value/fixedColor").asText()).isEqualTo("gray");
+      assertThat(override.at("/properties/0/value/fixedColor").asString()).isEqualTo("gray");
     }
   }
 
   @Test
   void aLegendWithTwoEndsNamesBothById() {
     assertThat(dashboard.findParents("legendFormat"))
-        .filteredOn(target -> target.get("legendFormat").asText().contains("{{peer}}"))
+        .filteredOn(target -> target.get("legendFormat").asString().contains("{{peer}}"))
         .isNotEmpty()
         .allSatisfy(
             target -> {
-              assertThat(target.get("legendFormat").asText())
+              assertThat(target.get("legendFormat").asString())
                   .contains("{{local}}")
                   .doesNotContain("{{instance}}");
-              assertThat(target.get("expr").asText())
+              assertThat(target.get("expr").asString())
                   .doesNotContainPattern("sum by \\((?!instance, local, peer)");
             });
   }
@@ -144,7 +144,7 @@ class GrafanaDashboardTest {
   @Test
   void thePanelsByClassAreStacked() {
     for (String title : List.of("Bytes sent by class", "Bytes received by class")) {
-      assertThat(chart(title).at("/fieldConfig/defaults/custom/stacking/mode").asText())
+      assertThat(chart(title).at("/fieldConfig/defaults/custom/stacking/mode").asString())
           .isEqualTo("normal");
     }
   }
@@ -152,12 +152,12 @@ class GrafanaDashboardTest {
   @Test
   void everyWindowFollowsTheStepAndFitsAScrapeEveryMinute() {
     for (JsonNode target : dashboard.findParents("expr")) {
-      String query = target.get("expr").asText();
+      String query = target.get("expr").asString();
       Set<String> windows = Scrapes.matches("(?:\\[|offset )([^])\\s]+)", query);
       assertThat(windows).as(query).isSubsetOf("$__interval", "$__rate_interval");
       assertThat(query).doesNotContainPattern("rate\\([^)]*\\$__interval");
       if (!windows.isEmpty()) {
-        assertThat(target.path("interval").asText()).as("min step of %s", query).isEqualTo("1m");
+        assertThat(target.path("interval").asString()).as("min step of %s", query).isEqualTo("1m");
       }
     }
   }
@@ -179,9 +179,9 @@ class GrafanaDashboardTest {
           .as("%s has a color", chart.get("title"))
           .isTrue();
       for (JsonNode color : config.findParents("mode")) {
-        assertThat(color.get("mode").asText()).doesNotContain("palette", "continuous");
+        assertThat(color.get("mode").asString()).doesNotContain("palette", "continuous");
       }
-      assertThat(config.findValuesAsText("fixedColor"))
+      assertThat(config.findValuesAsString("fixedColor"))
           .as("the colors of %s", chart.get("title"))
           .allMatch(GrafanaDashboardTest::isCool);
     }
@@ -242,11 +242,11 @@ class GrafanaDashboardTest {
     String color =
         config
             .at("/defaults/color/fixedColor")
-            .asText(config.at("/defaults/thresholds/steps/1/color").asText());
+            .asString(config.at("/defaults/thresholds/steps/1/color").asString());
     for (JsonNode override : config.get("overrides")) {
-      String regex = override.at("/matcher/options").asText().replaceAll("^/|/$", "");
+      String regex = override.at("/matcher/options").asString().replaceAll("^/|/$", "");
       if (Pattern.compile(regex).matcher(legend).find()) {
-        color = override.at("/properties/0/value/fixedColor").asText(color);
+        color = override.at("/properties/0/value/fixedColor").asString(color);
       }
     }
     return color;
@@ -258,13 +258,13 @@ class GrafanaDashboardTest {
     assertThat(dashboard.findValues("noValue")).isEmpty();
     // Grafana gives a line of zeros an axis up to 100, whatever its unit is.
     assertThat(charts)
-        .filteredOn(chart -> chart.get("type").asText().equals("timeseries"))
+        .filteredOn(chart -> chart.get("type").asString().equals("timeseries"))
         .allMatch(chart -> chart.at("/fieldConfig/defaults/custom/axisSoftMax").asDouble() > 0);
   }
 
   private JsonNode chart(String title) {
     return charts.stream()
-        .filter(chart -> chart.get("title").asText().equals(title))
+        .filter(chart -> chart.get("title").asString().equals(title))
         .findFirst()
         .orElseThrow();
   }
@@ -281,7 +281,7 @@ class GrafanaDashboardTest {
       Rectangle area =
           new Rectangle(
               at.get("x").asInt(), at.get("y").asInt(), at.get("w").asInt(), at.get("h").asInt());
-      String title = panel.get("title").asText();
+      String title = panel.get("title").asString();
       assertThat(new Rectangle(0, top, 24, 10_000).contains(area))
           .as("%s is within the grid, and below its row", title)
           .isTrue();
@@ -298,10 +298,10 @@ class GrafanaDashboardTest {
       assertThat(chart.get("targets")).isNotEmpty();
       for (JsonNode target : chart.get("targets")) {
         // The line "none" is always 0, and the series that name a member are always 1.
-        if (!target.get("legendFormat").asText().equals("none")) {
-          assertThat(chart.at("/fieldConfig/defaults/unit").asText())
+        if (!target.get("legendFormat").asString().equals("none")) {
+          assertThat(chart.at("/fieldConfig/defaults/unit").asString())
               .as("the unit of %s", chart.get("title"))
-              .isIn(units(target.get("expr").asText().replaceAll(NO_VALUE, "")));
+              .isIn(units(target.get("expr").asString().replaceAll(NO_VALUE, "")));
         }
       }
     }
@@ -331,7 +331,7 @@ class GrafanaDashboardTest {
 
   @Test
   void everyMeterHasAPanel() {
-    assertThat(String.join("\n", dashboard.findValuesAsText("expr")))
+    assertThat(String.join("\n", dashboard.findValuesAsString("expr")))
         .contains(
             Stream.<DocumentedMeter[]>of(
                     RaftwireMeter.values(),

@@ -4,7 +4,6 @@ package io.raftwire.metrics.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.function.IntToDoubleFunction;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Series that are given as functions of the time, and what {@code promtool} must compute from them.

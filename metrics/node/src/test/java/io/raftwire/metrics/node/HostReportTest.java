@@ -7,7 +7,6 @@ import static io.raftwire.metrics.Readings.eventually;
 import static io.raftwire.testkit.Retries.AFTER_PAUSE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftwire.MemberId;
@@ -18,8 +17,6 @@ import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.testkit.Ports;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.ObjectMapper;
 
 /** What a real host reports to the dashboard about itself. */
 class HostReportTest {
@@ -102,11 +100,7 @@ class HostReportTest {
   }
 
   private String reported(String field) {
-    try {
-      String report = Reports.of(registry).report(MemberId.of(1));
-      return new ObjectMapper().readTree(report).path(field).asText();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    String report = Reports.of(registry).report(MemberId.of(1));
+    return new ObjectMapper().readTree(report).path(field).asString();
   }
 }

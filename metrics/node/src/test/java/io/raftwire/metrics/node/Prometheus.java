@@ -5,12 +5,9 @@ package io.raftwire.metrics.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftwire.metrics.Http;
 import io.raftwire.testkit.Ports;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A real Prometheus server. The examples' tests use it through this module's test jar. */
 public final class Prometheus implements AutoCloseable {
@@ -66,8 +65,12 @@ public final class Prometheus implements AutoCloseable {
     String query = URLEncoder.encode(promql, StandardCharsets.UTF_8);
     for (JsonNode series : api("query?query=" + query).at("/result")) {
       Map<String, String> labels = new TreeMap<>();
-      series.at("/metric").properties().forEach(l -> labels.put(l.getKey(), l.getValue().asText()));
-      double value = Double.parseDouble(series.at("/value/1").asText().replace("Inf", "Infinity"));
+      series
+          .at("/metric")
+          .properties()
+          .forEach(l -> labels.put(l.getKey(), l.getValue().asString()));
+      double value =
+          Double.parseDouble(series.at("/value/1").asString().replace("Inf", "Infinity"));
       if (!Double.isNaN(value)) {
         samples.add(new Sample(labels, value));
       }
@@ -77,13 +80,9 @@ public final class Prometheus implements AutoCloseable {
 
   /** Returns the data of a successful response from an endpoint under {@code /api/v1}. */
   JsonNode api(String path) {
-    try {
-      JsonNode response = JSON.readTree(Http.get(url("/api/v1/" + path)));
-      assertThat(response.at("/status").asText()).as("%s: %s", path, response).isEqualTo("success");
-      return response.at("/data");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    JsonNode response = JSON.readTree(Http.get(url("/api/v1/" + path)));
+    assertThat(response.at("/status").asString()).as("%s: %s", path, response).isEqualTo("success");
+    return response.at("/data");
   }
 
   private String url(String path) {

@@ -5,7 +5,6 @@ package io.raftwire.metrics.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.raftwire.ClusterId;
@@ -52,6 +51,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Runs the dashboard and the alert rules on a real Prometheus that scrapes pairs of transports, or
@@ -258,9 +258,9 @@ class PrometheusInteropTest {
     JsonNode rules = prometheus.api("rules").at("/groups/0/rules");
     assertThat(rules).hasSizeGreaterThan(5);
     for (JsonNode rule : rules) {
-      String name = rule.at("/name").asText();
-      assertThat(rule.at("/health").asText()).as("health of %s", name).isEqualTo("ok");
-      Matcher metric = METRIC.matcher(rule.at("/query").asText());
+      String name = rule.at("/name").asString();
+      assertThat(rule.at("/health").asString()).as("health of %s", name).isEqualTo("ok");
+      Matcher metric = METRIC.matcher(rule.at("/query").asString());
       assertThat(metric.find()).isTrue();
       do {
         if (!metric.group().startsWith("raftwire_host_")) { // these alerts fire in the hosts' test

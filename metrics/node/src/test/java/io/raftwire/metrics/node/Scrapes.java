@@ -7,8 +7,6 @@ import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +22,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * A history of real scrapes, which count as 15 s apart however fast the machine is. {@code promtool
@@ -158,7 +158,7 @@ final class Scrapes {
       queries.add(query("count((" + all + ") == 0) > 9", List.of()));
       // Grafana lists a series of NaN, but does not draw it.
       queries.add(query("(%s) unless (%1$s) > -Inf".formatted(all), List.of()));
-      String title = panel.at("/title").asText();
+      String title = panel.at("/title").asString();
       boolean needsData = open.contains(title) || all.contains("\"none\"");
       if (needsData && !List.of(emptyPanels).contains(title)) {
         queries.add(query("absent(" + all + ")", List.of()));
@@ -173,7 +173,7 @@ final class Scrapes {
     for (JsonNode target : panel.at("/targets")) {
       String query = TimeRange.HOUR.query(target, selectedPeers);
       // Literal text and the names of labels alternate.
-      String[] parts = target.at("/legendFormat").asText().split("\\{\\{|}}", -1);
+      String[] parts = target.at("/legendFormat").asString().split("\\{\\{|}}", -1);
       for (int i = 0; i < parts.length; i += 2) {
         query = "label_replace(%s, \"text%s\", \"%s\", \"\", \"\")".formatted(query, i, parts[i]);
         parts[i] = "text" + i;

@@ -6,7 +6,6 @@ import static io.raftwire.metrics.Readings.WAIT;
 import static io.raftwire.metrics.Readings.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftwire.ClusterId;
@@ -39,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
+import tools.jackson.databind.ObjectMapper;
 
 /** Member 1 reports a planned stop of member 2 as such, but not its failure. */
 @Tag("long")
@@ -134,7 +134,7 @@ class StopOrFailureTest {
   private void assertReported(boolean failure) throws IOException {
     awaitStreams(0);
     String report = Reports.of(ofOne).report(ONE);
-    String phase = new ObjectMapper().readTree(report).at("/links/2/phase").asText();
+    String phase = new ObjectMapper().readTree(report).at("/links/2/phase").asString();
     assertThat(phase.equals("STOPPED")).as(report).isNotEqualTo(failure);
   }
 

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.metrics.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
+import tools.jackson.databind.JsonNode;
 
 /**
  * A time range of the dashboard, from which Grafana derives the step and the windows of a query.
@@ -28,7 +28,7 @@ record TimeRange(Duration length) {
     long rateInterval = Math.max(step(target) + minStep(target), 4 * minStep(target));
     return target
         .at("/expr")
-        .asText()
+        .asString()
         .replace("$job", "job")
         .replace("$instance", ".*")
         .replace("$peer", peers)
@@ -44,7 +44,7 @@ record TimeRange(Duration length) {
   // Grafana takes a query's min step, but not a panel's min interval, for the scrape interval.
   private static long minStep(JsonNode target) {
     return (target.has("interval")
-            ? Duration.parse("PT" + target.at("/interval").asText())
+            ? Duration.parse("PT" + target.at("/interval").asString())
             : DATA_SOURCE_INTERVAL)
         .toSeconds();
   }

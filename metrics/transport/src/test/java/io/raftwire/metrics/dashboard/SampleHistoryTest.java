@@ -4,8 +4,6 @@ package io.raftwire.metrics.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
@@ -27,6 +25,8 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** From the meters of a registry to the JSON that the page reads. */
 class SampleHistoryTest {
@@ -52,7 +52,7 @@ class SampleHistoryTest {
     JsonNode json = json(SampleHistory.SAMPLES);
     assertThat(json.path("times")).hasToString("[1000,2000,3000]");
     assertThat(json.path("series")).hasSize(1);
-    assertThat(json.at("/series/0/tags/a\"b").asText()).isEqualTo("\\\n</script>é");
+    assertThat(json.at("/series/0/tags/a\"b").asString()).isEqualTo("\\\n</script>é");
     assertThat(json.at("/series/0/values")).hasToString("[null,1125899906842624,null]");
   }
 
@@ -87,7 +87,7 @@ class SampleHistoryTest {
     registry.timer("raftwire.queue.time");
     sample(new MeterSampler(registry));
 
-    assertThat(json(1).findValuesAsText("values")).contains("7");
+    assertThat(json(1).findValuesAsString("values")).contains("7");
     assertThat(Reports.of(registry).report(MemberId.of(1))).contains("\"node.term\":7");
   }
 
@@ -144,13 +144,13 @@ class SampleHistoryTest {
       assertThat(json(1).findValues("values").stream().mapToLong(JsonNode::asLong).sum())
           .isEqualTo(sent);
     }
-    assertThat(json(1).findValuesAsText("peer")).contains("removed").hasSizeGreaterThan(1);
+    assertThat(json(1).findValuesAsString("peer")).contains("removed").hasSizeGreaterThan(1);
     assertThat(json(1).path("series")).allMatch(series -> series.path("gone").asBoolean());
 
     for (int i = 0; i < SampleHistory.SAMPLES; i++) {
       sample(sampler);
     }
-    assertThat(json(1).findValuesAsText("peer")).containsExactly("removed");
+    assertThat(json(1).findValuesAsString("peer")).containsExactly("removed");
     assertThat(json(1).at("/series/0/values").asLong()).isEqualTo(sent);
   }
 
@@ -166,7 +166,7 @@ class SampleHistoryTest {
 
     assertThat(json(1).path("stepwise").asBoolean()).isFalse();
     assertThat(json(1).path("series"))
-        .extracting(series -> series.path("name").asText() + "=" + series.path("values"))
+        .extracting(series -> series.path("name").asString() + "=" + series.path("values"))
         .containsOnly(SENT + "=5", "raftwire.queue.time.count=1", "raftwire.queue.time.sum=0.25");
   }
 

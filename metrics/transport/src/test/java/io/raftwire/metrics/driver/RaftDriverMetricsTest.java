@@ -4,8 +4,6 @@ package io.raftwire.metrics.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.Meter;
@@ -44,6 +42,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 import reactor.test.scheduler.VirtualTimeScheduler;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Compares the meters of three drivers with their status and with known delays, in virtual time.
@@ -152,7 +152,7 @@ class RaftDriverMetricsTest {
     pass(500);
 
     assertThat(two.byPeer(MemberMeter.LAG)).containsExactly(0.0, 0.0, 26.0);
-    assertThat(three.report().path("condition").asText()).isEqualTo("catching up");
+    assertThat(three.report().path("condition").asString()).isEqualTo("catching up");
     assertThat(one.value(MemberMeter.LEADER_CHANGES)).isEqualTo(2);
     assertThat(one.events()).startsWith("elected 1 2").endsWith("elected 2 3");
     assertThat(two.events()).startsWith("leader-found 1 2").endsWith("elected 2 3");
@@ -182,7 +182,7 @@ class RaftDriverMetricsTest {
     assertThat(one.value(MemberMeter.UNREADY_TIME)).isEqualTo(3);
     assertThat(one.value(MemberMeter.IS_LEADER)).isZero();
     assertThat(one.byPeer(MemberMeter.LEADER)).containsExactly(0.0, 0.0, 0.0);
-    assertThat(one.report().path("condition").asText()).isEqualTo("stalled");
+    assertThat(one.report().path("condition").asString()).isEqualTo("stalled");
     pass(100);
     assertThat(one.value(MemberMeter.READY)).isOne();
   }
@@ -222,7 +222,7 @@ class RaftDriverMetricsTest {
         .isGreaterThan(2);
     assertThat(one.value(MemberMeter.IS_LEADER)).isZero();
     assertThat(one.value(MemberMeter.READY)).isZero();
-    assertThat(one.report().path("condition").asText()).isEqualTo(stage + " stage hangs");
+    assertThat(one.report().path("condition").asString()).isEqualTo(stage + " stage hangs");
     assertThat(one.events()).containsOnlyOnce(stage + "-hangs  0");
 
     one.raft.stop().subscribe();
@@ -238,7 +238,7 @@ class RaftDriverMetricsTest {
     pass(19_500);
 
     assertThat(one.value(MemberMeter.UPGRADE_REQUIRED)).isOne();
-    assertThat(one.report().path("condition").asText()).isEqualTo("upgrade required");
+    assertThat(one.report().path("condition").asString()).isEqualTo("upgrade required");
     assertThat(one.value(MemberMeter.READY)).isZero();
     assertThat(one.value(MemberMeter.UNREADY_TIME)).isBetween(19.8, 20.2);
     assertThat(one.value(MemberMeter.IS_LEADER)).isOne();
@@ -278,7 +278,7 @@ class RaftDriverMetricsTest {
     assertThat(one.value(MemberMeter.HAS_LEADER)).isZero();
     assertThat(one.value(MemberMeter.UNREADY_TIME)).isEqualTo(3);
     assertThat(one.byPeer(MemberMeter.LAG)).containsExactly(null, null, null);
-    assertThat(one.report().path("condition").asText()).isEqualTo("stopped");
+    assertThat(one.report().path("condition").asString()).isEqualTo("stopped");
 
     two.metrics.close();
     pass(500);
@@ -333,7 +333,7 @@ class RaftDriverMetricsTest {
     assertThat(shared.get(MemberMeter.READY.getName()).gauge().value()).isOne();
     pass(200);
     JsonNode report = new ObjectMapper().readTree(Reports.of(shared).report(four.id));
-    assertThat(report.path("conditionName").asText()).isEqualTo("READY");
+    assertThat(report.path("conditionName").asString()).isEqualTo("READY");
     assertThat(report.path("applied").asInt()).isEqualTo(10);
   }
 
@@ -409,7 +409,9 @@ class RaftDriverMetricsTest {
         events.add(
             "%s %s %s"
                 .formatted(
-                    event.get("name").asText(), event.get("peer").asText(), event.get("amount")));
+                    event.get("name").asString(),
+                    event.get("peer").asString(),
+                    event.get("amount")));
       }
       return events;
     }

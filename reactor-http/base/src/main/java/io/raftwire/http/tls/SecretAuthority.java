@@ -5,7 +5,6 @@ package io.raftwire.http.tls;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.raftwire.http.tls.internal.Pem;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.AlgorithmParameters;
@@ -26,12 +25,11 @@ import java.security.spec.ECPoint;
 import java.security.spec.ECPrivateKeySpec;
 import java.security.spec.ECPublicKeySpec;
 import java.security.spec.EllipticCurve;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import javax.crypto.KDF;
 import javax.crypto.KeyAgreement;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
+import javax.crypto.spec.HKDFParameterSpec;
 import javax.net.ssl.KeyManagerFactory;
 import javax.security.auth.x500.X500Principal;
 
@@ -40,7 +38,7 @@ import javax.security.auth.x500.X500Principal;
  *
  * <p>Members of different releases must derive the same name and key, so the derivation is frozen.
  * That rules out a seeded key generator, whose use of its random bytes a provider may change. The
- * curve is P-256, because JDK 17 offers no way from an Ed25519 private key to its public key.
+ * curve is P-256, because the JDK offers no way from an Ed25519 private key to its public key.
  */
 final class SecretAuthority {
 
@@ -52,7 +50,6 @@ final class SecretAuthority {
   }
 
   private static final ECGenParameterSpec P256 = new ECGenParameterSpec("secp256r1");
-  private static final String HMAC = "HmacSHA256";
   private static final String NAME_PREFIX = "CN=Raftwire secret ";
   private static final X500Principal HOLDER = new X500Principal("CN=Raftwire");
 
@@ -97,21 +94,14 @@ final class SecretAuthority {
     return new Issued(pair.getPrivate(), writer.leaf(HOLDER, pair.getPublic(), hosts));
   }
 
-  /** RFC 5869 with SHA-256, and without a salt. The JDK has it only from version 25 on. */
+  /** RFC 5869 with SHA-256, and without a salt. */
   private static byte[] hkdf(byte[] secret, String info, int length)
       throws GeneralSecurityException {
-    Mac mac = Mac.getInstance(HMAC);
-    mac.init(new SecretKeySpec(new byte[mac.getMacLength()], HMAC));
-    mac.init(new SecretKeySpec(mac.doFinal(secret), HMAC));
-    ByteArrayOutputStream output = new ByteArrayOutputStream();
-    byte[] block = {};
-    for (byte counter = 1; output.size() < length; counter++) {
-      mac.update(block);
-      mac.update(info.getBytes(US_ASCII));
-      block = mac.doFinal(new byte[] {counter});
-      output.writeBytes(block);
-    }
-    return Arrays.copyOf(output.toByteArray(), length);
+    return KDF.getInstance("HKDF-SHA256")
+        .deriveData(
+            HKDFParameterSpec.ofExtract()
+                .addIKM(secret)
+                .thenExpand(info.getBytes(US_ASCII), length));
   }
 
   /**

@@ -23,6 +23,7 @@ import io.raftwire.raft.driver.Committed;
 import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raft.storage.DiskStorage;
 import io.raftwire.raftpb.ConfChange;
+import io.raftwire.raftpb.Message;
 import io.raftwire.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -90,6 +91,7 @@ class ComposedServiceTest {
     Consumer<RaftHttpConfig.Builder> http = config -> config.listenUrls(url);
     Predicate<MemberId> removed = member -> false;
     int maxMessageBytes = 1 << 20;
+    volatile Predicate<Message> sends = message -> true;
     DiskStorage storage;
     RaftHttpTransport transport;
     RaftDriver raft;
@@ -113,7 +115,7 @@ class ComposedServiceTest {
       raft = driver.build();
       Mono<Void> stages =
           Mono.when(
-              raft.bind(transport).send(raft.messages()),
+              raft.bind(transport).send(raft.messages().filter(message -> sends.test(message))),
               raft.saveWith(storage::save),
               raft.applyWith(work -> Mono.fromRunnable(() -> apply(work))));
       running =
@@ -307,17 +309,16 @@ class ComposedServiceTest {
             .bindNow();
     try {
       one.change(ClusterChanges.addVoter(four.id, four.url), now -> now.voters().size() == 4);
+      // Whichever member leads, member 3 cannot learn the new URL from the log.
+      one.sends = message -> message.getTo() != 3;
+      two.sends = one.sends;
+      three.start();
       until(
           () -> {
             one.raft.transferLeadership(four.id).block();
-            return four.raft.status().block().softState().leader() == 4;
+            return warnings("3: cannot respond to member 4, whose URL is unknown") > 0;
           });
-      three.start();
-      // After a further election on a busy machine, the member may catch up instead.
-      until(
-          () ->
-              warnings("3: cannot respond to member 4, whose URL is unknown") > 0
-                  || three.transport.peers().size() == 3);
+      assertThat(three.transport.peers()).hasSize(2);
     } finally {
       four.stop();
       server.disposeNow();

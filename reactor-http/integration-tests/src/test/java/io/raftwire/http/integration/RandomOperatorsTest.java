@@ -210,8 +210,7 @@ class RandomOperatorsTest {
       violations.add("a signal within removePeer or stop");
     }
     synchronized (lock) {
-      @SuppressWarnings("deprecation") // threadId() needs Java 19.
-      long[] id = {thread.getId()};
+      long[] id = {thread.threadId()};
       // The look at the stack stops all threads, which a spinning retry would do all the time.
       if (inspections.incrementAndGet() <= 20) {
         for (MonitorInfo held :

@@ -2,10 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.testkit;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftwire.LinkFailure;
@@ -35,6 +31,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * A process that runs etcd's own peer transport, Go's rafthttp, controlled by commands on its
@@ -170,12 +172,12 @@ public final class GoPeer implements TestPeer {
 
   @Override
   public void pauseReading() {
-    call("rest", json -> json.writeBooleanField("on", true), ByteString.EMPTY);
+    call("rest", json -> json.writeBooleanProperty("on", true), ByteString.EMPTY);
   }
 
   @Override
   public void resumeReading() {
-    call("rest", json -> json.writeBooleanField("on", false), ByteString.EMPTY);
+    call("rest", json -> json.writeBooleanProperty("on", false), ByteString.EMPTY);
   }
 
   @Override
@@ -187,7 +189,7 @@ public final class GoPeer implements TestPeer {
   public CompletableFuture<String> sendSnapshot(Message snapshot, long bytes, boolean fromFile) {
     CompletableFuture<String> transfer = new CompletableFuture<>();
     transfers.put(snapshot.getSnapshot().getMetadata().getIndex(), transfer);
-    call("send-snapshot", json -> json.writeNumberField("size", bytes), snapshot.toByteString());
+    call("send-snapshot", json -> json.writeNumberProperty("size", bytes), snapshot.toByteString());
     return transfer;
   }
 
@@ -195,9 +197,9 @@ public final class GoPeer implements TestPeer {
     call(
         operation,
         json -> {
-          json.writeStringField("id", id.toString());
+          json.writeStringProperty("id", id.toString());
           if (url != null) {
-            json.writeArrayFieldStart("urls");
+            json.writeArrayPropertyStart("urls");
             json.writeString(url);
             json.writeEndArray();
           }
@@ -216,10 +218,10 @@ public final class GoPeer implements TestPeer {
       synchronized (this) {
         responses.add(response);
         ByteArrayOutputStream line = new ByteArrayOutputStream();
-        try (JsonGenerator json = JSON.createGenerator(line)) {
+        try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), line)) {
           json.writeStartObject();
-          json.writeStringField("do", operation);
-          json.writeNumberField("payload", payload.size());
+          json.writeStringProperty("do", operation);
+          json.writeNumberProperty("payload", payload.size());
           fields.write(json);
           json.writeEndObject();
         }
@@ -293,14 +295,14 @@ public final class GoPeer implements TestPeer {
 
   private static Event parse(byte[] line, DataInputStream in) throws IOException {
     Map<String, List<String>> fields = new HashMap<>();
-    try (JsonParser json = JSON.createParser(line)) {
+    try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), line)) {
       for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
         if (token.isScalarValue()) {
           String name =
               json.currentName() == null
-                  ? json.getParsingContext().getParent().getCurrentName()
+                  ? json.streamReadContext().getParent().currentName()
                   : json.currentName();
-          fields.computeIfAbsent(name, key -> new ArrayList<>()).add(json.getText());
+          fields.computeIfAbsent(name, key -> new ArrayList<>()).add(json.getString());
         }
       }
     }
@@ -311,7 +313,8 @@ public final class GoPeer implements TestPeer {
   }
 
   private Event status(MemberId peer) {
-    return call("status", json -> json.writeStringField("id", peer.toString()), ByteString.EMPTY);
+    return call(
+        "status", json -> json.writeStringProperty("id", peer.toString()), ByteString.EMPTY);
   }
 
   private Event status() {

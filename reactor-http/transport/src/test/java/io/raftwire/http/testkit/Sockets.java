@@ -5,6 +5,8 @@ package io.raftwire.http.testkit;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -49,8 +51,7 @@ public final class Sockets {
   }
 
   /** Returns a group of one event loop that does not use the native transport. */
-  @SuppressWarnings("deprecation") // Its replacement exists only in Netty 4.2.
   public static EventLoopGroup nioEventLoop(ThreadFactory threads) {
-    return new io.netty.channel.nio.NioEventLoopGroup(1, threads);
+    return new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory());
   }
 }

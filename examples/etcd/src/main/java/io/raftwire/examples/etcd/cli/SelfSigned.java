@@ -42,8 +42,7 @@ import org.bouncycastle.util.io.pem.PemWriter;
 
 /**
  * A self-signed certificate that a member generates and keeps in its data directory. Clients cannot
- * verify its authenticity. Bouncy Castle encodes it and the JDK signs it, so the runnable jar needs
- * only Bouncy Castle's ASN.1 classes.
+ * verify its authenticity. Bouncy Castle encodes it and the JDK signs it.
  *
  * @param certificate a PEM file
  * @param key a PEM file that only its owner can read

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.metrics;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftwire.examples.etcd.api.LocalMember;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The body of {@code /debug/vars}: Raft status and memory usage. Unlike etcd, it omits the command

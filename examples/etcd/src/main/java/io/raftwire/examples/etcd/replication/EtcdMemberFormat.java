@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.replication;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
@@ -32,6 +31,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
 
 /**
  * The membership encoding in etcd's log: a configuration change carries the member as JSON, and a
@@ -193,7 +193,7 @@ public final class EtcdMemberFormat implements MemberFormat {
       return read(
           V2Store.parse(snapshot.getData()).find("0"), snapshot.getMetadata().getConfState());
     } catch (IllegalArgumentException e) {
-      if (e.getCause() instanceof JsonProcessingException cause) {
+      if (e.getCause() instanceof JacksonException cause) {
         throw new IllegalArgumentException(
             "members of a snapshot: " + cause.getOriginalMessage() + " (expected: etcd's v2 store)",
             cause);

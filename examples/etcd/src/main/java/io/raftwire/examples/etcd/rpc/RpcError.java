@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.rpc;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdError.Status;
@@ -17,6 +16,7 @@ import reactor.core.publisher.Mono;
 import reactor.netty.NettyOutbound;
 import reactor.netty.channel.AbortedException;
 import reactor.util.context.Context;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /** The client-visible form of an error: a status and a message, without internal details. */
 public record RpcError(Status status, String text) {

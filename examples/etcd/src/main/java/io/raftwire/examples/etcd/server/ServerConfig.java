@@ -120,20 +120,7 @@ public final class ServerConfig {
 
   /** Returns a builder with etcd's defaults, which describe a single-member cluster. */
   public static Builder builder(String name, Path dataDir) {
-    requireProtobuf4();
     return new Builder(name, dataDir);
-  }
-
-  // From version 4 on, the generated messages check the runtime's version themselves.
-  private static void requireProtobuf4() {
-    try {
-      Class.forName("com.google.protobuf.RuntimeVersion");
-    } catch (ClassNotFoundException e) {
-      throw new IllegalStateException(
-          "protobuf-java: 3.25 or older (expected: 4 for raftwire-etcd; for an etcd in tests,"
-              + " raftwire-etcd-test works with any version)",
-          e);
-    }
   }
 
   /** Returns the request timeout: 5 s plus two election timeouts. */

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.v2;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A change to a node.

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.v2;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftwire.examples.etcd.mvccpb.KeyValue;
 import java.time.Instant;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A key with its value, or a directory.

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.v2;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
 import io.raftwire.examples.etcd.api.ApiSchedulers;
 import io.raftwire.examples.etcd.api.LocalMember;
@@ -22,6 +20,8 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Executes v2 reads, writes and watches. */
 final class V2Keys {

@@ -31,7 +31,7 @@ class ClassLoadingTest {
   private static final List<String> UNUSED =
       List.of(
           "at.favre.",
-          "com.fasterxml.jackson.databind.ObjectMapper",
+          "tools.jackson.databind.ObjectMapper",
           "com.google.gson.",
           "com.google.protobuf.util.",
           "com.nimbusds.",

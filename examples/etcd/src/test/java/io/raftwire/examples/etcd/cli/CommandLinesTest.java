@@ -5,7 +5,6 @@ package io.raftwire.examples.etcd.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftwire.examples.etcd.Programs;
 import io.raftwire.examples.etcd.testing.Ports;
 import java.io.IOException;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.ObjectMapper;
 
 /** Runs the table in command-lines.txt against this program and against etcd 3.7. */
 class CommandLinesTest {
@@ -180,7 +180,7 @@ class CommandLinesTest {
               }
               post("kv/put", PUT);
               String members = post("cluster/member/list", "{}");
-              return new ObjectMapper().readTree(members).at("/members/0/name").asText();
+              return new ObjectMapper().readTree(members).at("/members/0/name").asString();
             },
             outcome -> !outcome.isEmpty());
   }

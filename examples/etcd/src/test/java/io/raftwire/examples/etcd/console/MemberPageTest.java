@@ -6,8 +6,6 @@ import static io.raftwire.examples.etcd.Web.base64;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftwire.examples.etcd.EtcdCluster;
 import io.raftwire.examples.etcd.Web;
 import java.io.IOException;
@@ -17,6 +15,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 @Timeout(120)
 class MemberPageTest {
@@ -38,7 +38,7 @@ class MemberPageTest {
     JsonNode status = JSON.readTree(web.get("/page/status").body());
     assertThat(status.path("revision").asInt()).isEqualTo(2);
     assertThat(status.path("keys").asInt()).isEqualTo(1);
-    assertThat(status.path("names")).extracting(JsonNode::asText).containsOnly("m1", "m2");
+    assertThat(status.path("names")).extracting(JsonNode::asString).containsOnly("m1", "m2");
     await()
         .atMost(Duration.ofMinutes(1))
         .untilAsserted(
@@ -94,10 +94,10 @@ class MemberPageTest {
     web.post("/v3/auth/user/grant", "{\"user\":\"ann\",\"role\":\"reader\"}");
     assertThat(web.post("/v3/auth/enable", "{}").statusCode()).isEqualTo(200);
 
-    assertThat(prefixes(request("", 0)).path("message").asText())
+    assertThat(prefixes(request("", 0)).path("message").asString())
         .isEqualTo("etcdserver: user name is empty");
     assertThat(
-            prefixes(request("", 0), "Authorization", token("ann", "a")).path("message").asText())
+            prefixes(request("", 0), "Authorization", token("ann", "a")).path("message").asString())
         .isEqualTo("etcdserver: permission denied");
     assertThat(prefixes(request("/open/", 0), "Authorization", token("ann", "a")).has("message"))
         .isFalse();
@@ -107,7 +107,7 @@ class MemberPageTest {
     assertThat(status + web.get("/page/dashboard/history.json").body())
         .doesNotContain("secret")
         .doesNotContain("hidden");
-    String member = JSON.readTree(status).path("names").fieldNames().next();
+    String member = JSON.readTree(status).path("names").propertyNames().iterator().next();
     assertThat(web.post("/page/link", "{\"member\":\"" + member + "\",\"cut\":true}").statusCode())
         .as("cutting a link requires admin permission")
         .isEqualTo(400);
@@ -115,7 +115,7 @@ class MemberPageTest {
 
   private String token(String user, String password) throws IOException {
     String json = "{\"name\":\"%s\",\"password\":\"%s\"}".formatted(user, password);
-    return JSON.readTree(web.post("/v3/auth/authenticate", json).body()).path("token").asText();
+    return JSON.readTree(web.post("/v3/auth/authenticate", json).body()).path("token").asString();
   }
 
   @Test

@@ -2,13 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.history;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.raftwire.examples.etcd.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A timed history of client requests and responses, checked by Porcupine. */
 final class History {

@@ -6,9 +6,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftwire.examples.etcd.Programs;
 import io.raftwire.examples.etcd.RealMember;
 import io.raftwire.examples.etcd.Web;
@@ -26,6 +23,9 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Sends the same JSON requests to a Go member and to a Java member, and compares the responses. */
 @Tag("interop")
@@ -185,7 +185,7 @@ class GatewayInteropTest {
     String login = "{\"name\":\"root\",\"password\":\"p\"}";
     return JSON.readTree(new Web(url).post("/v3/auth/authenticate", login).body())
         .get("token")
-        .asText();
+        .asString();
   }
 
   /** Removes what identifies the member, and the wording of parser errors. */
@@ -195,10 +195,10 @@ class GatewayInteropTest {
       ((ObjectNode) header).retain("revision");
     }
     // In etcd, the deadlines of the gateway and of the server race, and are worded differently.
-    if (json.at("/error/message").asText().endsWith("RST_STREAM with error code: CANCEL")) {
+    if (json.at("/error/message").asString().endsWith("RST_STREAM with error code: CANCEL")) {
       ((ObjectNode) json.get("error")).put("message", "context deadline exceeded");
     }
-    String message = json.path("message").asText();
+    String message = json.path("message").asString();
     if (message.matches(
         "(?s)(bad JSON|proto:|invalid character|unexpected EOF|exceeded max depth).*")) {
       ((ObjectNode) json).put("message", "malformed");

@@ -6,7 +6,6 @@ import static io.raftwire.examples.etcd.server.Members.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftwire.ClusterId;
 import io.raftwire.examples.etcd.Programs;
 import io.raftwire.examples.etcd.RealMember;
@@ -28,9 +27,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.JsonNode;
 
 /** Runs a cluster of one Go etcd member and two Java members. */
 @Tag("interop")
+@Tag("mixed-cluster")
 class MixedClusterInteropTest {
 
   @TempDir private Path directory;
@@ -162,7 +163,7 @@ class MixedClusterInteropTest {
 
   private static String read(RealMember real, String key) throws IOException {
     JsonNode found = real.post("/v3/kv/range", Map.of("key", base64(key)));
-    byte[] value = Base64.getDecoder().decode(found.at("/kvs/0/value").asText());
+    byte[] value = Base64.getDecoder().decode(found.at("/kvs/0/value").asString());
     return new String(value, StandardCharsets.UTF_8);
   }
 

@@ -4,7 +4,6 @@ package io.raftwire.examples.etcd.v2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftwire.examples.etcd.api.ReadMemory;
 import io.raftwire.examples.etcd.authpb.UserAddOptions;
@@ -29,6 +28,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
+import tools.jackson.databind.JsonNode;
 
 /** Tests the interaction between the v2 and v3 APIs. */
 class V2ApiTest {
@@ -65,7 +65,7 @@ class V2ApiTest {
                 PutRequest.newBuilder()
                     .setKey(ByteString.copyFromUtf8("/c/d/e"))
                     .setValue(ByteString.copyFromUtf8("new"))));
-    assertThat(client.send("GET /keys/c/d").json().at("/node/nodes/0/value").asText())
+    assertThat(client.send("GET /keys/c/d").json().at("/node/nodes/0/value").asString())
         .isEqualTo("new");
     assertThat(client.send("DELETE /keys/c?recursive=true").status()).isEqualTo(200);
     assertThat(client.send("GET /keys/c/d/e").status()).isEqualTo(404);
@@ -76,14 +76,14 @@ class V2ApiTest {
     ByteString key = ByteString.copyFromUtf8("/a".repeat(200_000));
     propose(InternalRaftRequest.newBuilder().setPut(PutRequest.newBuilder().setKey(key)));
 
-    assertThat(client.send("GET /keys/a").json().at("/node/nodes/0/key").asText())
+    assertThat(client.send("GET /keys/a").json().at("/node/nodes/0/key").asString())
         .isEqualTo("/a/a");
-    assertThat(client.send("GET /keys/a?recursive=true").json().at("/cause").asText())
+    assertThat(client.send("GET /keys/a?recursive=true").json().at("/cause").asString())
         .contains("levels (expected: at most 256");
 
     long index = client.send("PUT /keys/a/b value=1").json().at("/node/modifiedIndex").asLong();
     String replay = "GET /keys/a?wait=true&recursive=true&waitIndex=" + (index - 1);
-    assertThat(client.send(replay).json().at("/node/key").asText()).isEqualTo("/a/b");
+    assertThat(client.send(replay).json().at("/node/key").asString()).isEqualTo("/a/b");
   }
 
   @Test
@@ -99,7 +99,7 @@ class V2ApiTest {
 
     assertThat(client.send("PUT /keys/colour value=#00ff00&prevExist=false").status())
         .isEqualTo(412);
-    assertThat(client.send("GET /keys/colour").json().at("/node/value").asText())
+    assertThat(client.send("GET /keys/colour").json().at("/node/value").asString())
         .isEqualTo("#ff0000");
   }
 
@@ -126,7 +126,7 @@ class V2ApiTest {
             .block(Duration.ofSeconds(60));
     assertThat(replies).hasSize(30).allMatch(reply -> reply.has("node"));
     assertThat(replies)
-        .extracting(reply -> reply.at("/node/key").asText())
+        .extracting(reply -> reply.at("/node/key").asString())
         .doesNotHaveDuplicates()
         .allMatch(key -> key.startsWith("/queue/"));
   }

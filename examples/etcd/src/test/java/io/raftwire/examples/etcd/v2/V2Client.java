@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.v2;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -13,6 +11,8 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A minimal v2 client that sends requests as shell scripts do. */
 final class V2Client {
@@ -62,7 +62,9 @@ final class V2Client {
     boolean isJson = line.toString().startsWith("{");
     return new Response(
         response.statusCode(),
-        isJson ? JSON.readTree(line.toString()) : JSON.getNodeFactory().textNode(line.toString()));
+        isJson
+            ? JSON.readTree(line.toString())
+            : JSON.getNodeFactory().stringNode(line.toString()));
   }
 
   Response send(String line) throws IOException, InterruptedException {

@@ -4,8 +4,6 @@ package io.raftwire.examples.etcd.v2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftwire.examples.etcd.Programs;
 import io.raftwire.examples.etcd.RealMember;
 import io.raftwire.examples.etcd.testing.Ports;
@@ -17,6 +15,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Verifies that etcd 3.4 returns the same responses to the same requests, with two exceptions: the
@@ -172,7 +172,7 @@ class V2InteropTest {
     for (String name : List.of("expiration", "ttl")) {
       object.replace(name, object.remove(name) == null ? null : object.booleanNode(true));
     }
-    String key = object.path("key").asText();
+    String key = object.path("key").asString();
     if (key.matches(".*/[0-9]{20}")) {
       int name = key.length() - 20;
       long index = Long.parseLong(key.substring(name)) + move;

@@ -2,10 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.learner.cluster;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
@@ -16,6 +12,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The identity of a data directory's learner, stored in {@code member.json} and replaced
@@ -65,14 +65,12 @@ public record Identity(State state, MemberId memberId, ClusterId clusterId, Peer
       JsonNode json = JSON.readTree(file.toFile());
       return Optional.of(
           new Identity(
-              State.valueOf(json.path("state").asText()),
-              MemberId.parse(json.path("memberId").asText()),
-              ClusterId.parse(json.path("clusterId").asText()),
-              PeerUrls.parse(json.path("peerURLs").asText())));
-    } catch (JsonProcessingException | IllegalArgumentException e) {
+              State.valueOf(json.path("state").asString()),
+              MemberId.parse(json.path("memberId").asString()),
+              ClusterId.parse(json.path("clusterId").asString()),
+              PeerUrls.parse(json.path("peerURLs").asString())));
+    } catch (JacksonException | IllegalArgumentException e) {
       throw new ClusterException(file + ": cannot be read: " + e.getMessage(), e);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 

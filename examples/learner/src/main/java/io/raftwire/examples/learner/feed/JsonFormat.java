@@ -2,19 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.learner.feed;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.raftwire.MemberId;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Formats an event as one JSON object. Requests keep etcd's field names, and keys and values are
@@ -28,52 +27,57 @@ public final class JsonFormat implements EventFormat {
   @Override
   public String line(FeedEvent event) {
     StringWriter text = new StringWriter();
-    try (JsonGenerator json = JSON.createGenerator(text)) {
+    try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
       json.writeStartObject();
       unsigned(json, "index", event.index());
       unsigned(json, "term", event.term());
-      if (event instanceof FeedEvent.Committed committed) {
-        json.writeStringField("type", committed.content().type());
-        json.writeNumberField("bytes", committed.bytes());
-        content(json, committed.content());
-      } else if (event instanceof FeedEvent.Snapshot snapshot) {
-        json.writeStringField("type", "snapshot");
-        json.writeNumberField("bytes", snapshot.bytes());
-        json.writeStringField("file", snapshot.file().toString());
+      switch (event) {
+        case FeedEvent.Committed committed -> {
+          json.writeStringProperty("type", committed.content().type());
+          json.writeNumberProperty("bytes", committed.bytes());
+          content(json, committed.content());
+        }
+        case FeedEvent.Snapshot snapshot -> {
+          json.writeStringProperty("type", "snapshot");
+          json.writeNumberProperty("bytes", snapshot.bytes());
+          json.writeStringProperty("file", snapshot.file().toString());
+        }
       }
       json.writeEndObject();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
     return text.toString();
   }
 
-  private static void content(JsonGenerator json, Content content) throws IOException {
-    if (content instanceof Content.Request request) {
-      json.writeFieldName("request");
-      message(json, request.request());
-    } else if (content instanceof Content.ConfChange change) {
-      json.writeArrayFieldStart("changes");
-      for (Content.ConfChange.Change one : change.changes()) {
-        json.writeStartObject();
-        json.writeStringField("change", one.change().name());
-        json.writeStringField("member", MemberId.of(one.member()).toString());
-        json.writeEndObject();
+  private static void content(JsonGenerator json, Content content) {
+    switch (content) {
+      case Content.Empty _ -> {}
+      case Content.Request request -> {
+        json.writeName("request");
+        message(json, request.request());
       }
-      json.writeEndArray();
-      json.writeStringField("context", change.context());
-    } else if (content instanceof Content.RequestV2 request) {
-      json.writeStringField("method", request.method());
-      json.writeStringField("path", request.path());
-    } else if (content instanceof Content.Unknown unknown) {
-      json.writeStringField("what", unknown.description());
+      case Content.ConfChange change -> {
+        json.writeArrayPropertyStart("changes");
+        for (Content.ConfChange.Change one : change.changes()) {
+          json.writeStartObject();
+          json.writeStringProperty("change", one.change().name());
+          json.writeStringProperty("member", MemberId.of(one.member()).toString());
+          json.writeEndObject();
+        }
+        json.writeEndArray();
+        json.writeStringProperty("context", change.context());
+      }
+      case Content.RequestV2 request -> {
+        json.writeStringProperty("method", request.method());
+        json.writeStringProperty("path", request.path());
+      }
+      case Content.Unknown unknown -> json.writeStringProperty("what", unknown.description());
     }
   }
 
-  private static void message(JsonGenerator json, Message message) throws IOException {
+  private static void message(JsonGenerator json, Message message) {
     json.writeStartObject();
     for (Map.Entry<FieldDescriptor, Object> field : message.getAllFields().entrySet()) {
-      json.writeFieldName(field.getKey().getName());
+      json.writeName(field.getKey().getName());
       if (Secrets.isSecret(field.getKey())) {
         json.writeString(Secrets.MASK);
       } else if (field.getKey().isRepeated()) {
@@ -89,8 +93,7 @@ public final class JsonFormat implements EventFormat {
     json.writeEndObject();
   }
 
-  private static void value(JsonGenerator json, FieldDescriptor field, Object value)
-      throws IOException {
+  private static void value(JsonGenerator json, FieldDescriptor field, Object value) {
     if (value instanceof Message message) {
       message(json, message);
     } else if (value instanceof ByteString bytes) {
@@ -110,8 +113,8 @@ public final class JsonFormat implements EventFormat {
     }
   }
 
-  private static void unsigned(JsonGenerator json, String name, long value) throws IOException {
-    json.writeFieldName(name);
+  private static void unsigned(JsonGenerator json, String name, long value) {
+    json.writeName(name);
     json.writeNumber(new BigInteger(Long.toUnsignedString(value)));
   }
 }

@@ -22,14 +22,18 @@ public final class TextFormat implements EventFormat {
 
   @Override
   public String line(FeedEvent event) {
-    String type = "snapshot";
-    String detail = "";
-    if (event instanceof FeedEvent.Committed committed) {
-      type = committed.content().type();
-      detail = detail(committed);
-    } else if (event instanceof FeedEvent.Snapshot snapshot) {
-      detail = "everything up to here, " + snapshot.bytes() + " bytes in " + snapshot.file();
-    }
+    return switch (event) {
+      case FeedEvent.Committed committed ->
+          line(event, committed.content().type(), detail(committed));
+      case FeedEvent.Snapshot snapshot ->
+          line(
+              event,
+              "snapshot",
+              "everything up to here, " + snapshot.bytes() + " bytes in " + snapshot.file());
+    };
+  }
+
+  private static String line(FeedEvent event, String type, String detail) {
     return String.format(
             Locale.ROOT,
             "%8s %4s  %-16s %s",
@@ -41,19 +45,18 @@ public final class TextFormat implements EventFormat {
   }
 
   private static String detail(FeedEvent.Committed event) {
-    if (event.content() instanceof Content.Request request) {
-      return message(request.request());
-    } else if (event.content() instanceof Content.ConfChange change) {
-      return change.changes().stream()
-              .map(one -> shorter(one.change().name()) + " " + MemberId.of(one.member()))
-              .collect(Collectors.joining(", "))
-          + (change.context().isEmpty() ? "" : " " + change.context());
-    } else if (event.content() instanceof Content.RequestV2 request) {
-      return request.method() + " " + request.path() + " (" + event.bytes() + " bytes)";
-    } else if (event.content() instanceof Content.Unknown unknown) {
-      return unknown.description() + " (" + event.bytes() + " bytes)";
-    }
-    return "";
+    return switch (event.content()) {
+      case Content.Empty _ -> "";
+      case Content.Request request -> message(request.request());
+      case Content.ConfChange change ->
+          change.changes().stream()
+                  .map(one -> shorter(one.change().name()) + " " + MemberId.of(one.member()))
+                  .collect(Collectors.joining(", "))
+              + (change.context().isEmpty() ? "" : " " + change.context());
+      case Content.RequestV2 request ->
+          request.method() + " " + request.path() + " (" + event.bytes() + " bytes)";
+      case Content.Unknown unknown -> unknown.description() + " (" + event.bytes() + " bytes)";
+    };
   }
 
   private static String shorter(String confChangeType) {

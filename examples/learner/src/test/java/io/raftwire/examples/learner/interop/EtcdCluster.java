@@ -5,9 +5,6 @@ package io.raftwire.examples.learner.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.examples.etcd.Programs;
@@ -32,6 +29,9 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.TerminalFailureException;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Real etcd processes. */
 final class EtcdCluster implements AutoCloseable {
@@ -123,8 +123,8 @@ final class EtcdCluster implements AutoCloseable {
     for (int i = 0; i < nodes.size(); i++) {
       try {
         JsonNode status = post(i, "/v3/maintenance/status", JSON.createObjectNode());
-        String leader = status.path("leader").asText("0");
-        if (!leader.equals("0") && leader.equals(status.at("/header/member_id").asText())) {
+        String leader = status.path("leader").asString("0");
+        if (!leader.equals("0") && leader.equals(status.at("/header/member_id").asString())) {
           return i;
         }
       } catch (IOException e) {
@@ -136,7 +136,7 @@ final class EtcdCluster implements AutoCloseable {
 
   MemberId id(int node) throws IOException {
     JsonNode status = post(node, "/v3/maintenance/status", JSON.createObjectNode());
-    return MemberId.of(Long.parseUnsignedLong(status.at("/header/member_id").asText()));
+    return MemberId.of(Long.parseUnsignedLong(status.at("/header/member_id").asString()));
   }
 
   /** Returns the member list of any node. */
@@ -147,11 +147,11 @@ final class EtcdCluster implements AutoCloseable {
 
   String peerUrl(MemberId id) throws IOException {
     return members().stream()
-        .filter(member -> member.path("ID").asText().equals(Long.toUnsignedString(id.value())))
+        .filter(member -> member.path("ID").asString().equals(Long.toUnsignedString(id.value())))
         .findFirst()
         .orElseThrow()
         .at("/peerURLs/0")
-        .asText();
+        .asString();
   }
 
   void move(MemberId member, String peerUrl) throws IOException {
@@ -164,7 +164,7 @@ final class EtcdCluster implements AutoCloseable {
     ObjectNode body = JSON.createObjectNode().put("isLearner", learner);
     body.putArray("peerURLs").add(peerUrl);
     JsonNode added = post(leader(), "/v3/cluster/member/add", body);
-    return MemberId.of(Long.parseUnsignedLong(added.at("/member/ID").asText()));
+    return MemberId.of(Long.parseUnsignedLong(added.at("/member/ID").asString()));
   }
 
   void remove(MemberId member) throws IOException {
@@ -209,7 +209,7 @@ final class EtcdCluster implements AutoCloseable {
     JsonNode responseBody = post(leader(), "/v3/kv/range", range);
     return StreamSupport.stream(responseBody.path("kvs").spliterator(), false)
         .sorted(Comparator.comparingLong(kv -> kv.path("mod_revision").asLong()))
-        .map(kv -> text(kv.path("key").asText()))
+        .map(kv -> text(kv.path("key").asString()))
         .toList();
   }
 
@@ -219,7 +219,7 @@ final class EtcdCluster implements AutoCloseable {
     post(0, "/v3/auth/user/add", credentials);
     post(0, "/v3/auth/user/grant", JSON.createObjectNode().put("user", user).put("role", "root"));
     post(0, "/v3/auth/enable", JSON.createObjectNode());
-    token = post(0, "/v3/auth/authenticate", credentials).path("token").asText();
+    token = post(0, "/v3/auth/authenticate", credentials).path("token").asString();
   }
 
   /** Returns the token of root, once auth is enabled. */

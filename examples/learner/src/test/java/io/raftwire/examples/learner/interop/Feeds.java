@@ -4,8 +4,8 @@ package io.raftwire.examples.learner.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
 
 /** Assertions and queries on feed events. */
 final class Feeds {
@@ -27,8 +27,8 @@ final class Feeds {
   /** Returns the keys that were put, in feed order. */
   static List<String> putKeys(List<JsonNode> events, String prefix) {
     return events.stream()
-        .filter(event -> event.path("type").asText().equals("put"))
-        .map(event -> EtcdCluster.text(event.at("/request/key").asText()))
+        .filter(event -> event.path("type").asString().equals("put"))
+        .map(event -> EtcdCluster.text(event.at("/request/key").asString()))
         .filter(key -> key.startsWith(prefix + "-"))
         .toList();
   }

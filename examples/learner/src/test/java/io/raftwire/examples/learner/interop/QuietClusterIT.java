@@ -4,8 +4,6 @@ package io.raftwire.examples.learner.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftwire.MemberId;
 import io.raftwire.examples.etcd.testing.Ports;
 import io.raftwire.examples.learner.cluster.Identity;
@@ -24,6 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Verifies that the members of an idle cluster see the learner as an active peer with a sane
@@ -169,8 +169,8 @@ class QuietClusterIT {
     List<String> complaints = new ArrayList<>();
     for (String line : log.subList(from, log.size())) {
       JsonNode json = JSON.readTree(line);
-      boolean serious = !List.of("info", "debug").contains(json.path("level").asText());
-      boolean allowed = ALLOWED.stream().anyMatch(json.path("msg").asText()::contains);
+      boolean serious = !List.of("info", "debug").contains(json.path("level").asString());
+      boolean allowed = ALLOWED.stream().anyMatch(json.path("msg").asString()::contains);
       if (serious && !allowed && line.contains(learner.toString())) {
         complaints.add(line);
       }

@@ -5,7 +5,6 @@ package io.raftwire.examples.learner.interop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.examples.etcd.Programs;
@@ -39,6 +38,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Ordered tests of a learner's lifecycle in a cluster of three real etcd members. The learner
@@ -192,7 +192,7 @@ abstract class RealCluster {
                 assertThat(cluster.members())
                     .anySatisfy(
                         member -> {
-                          assertThat(member.path("name").asText()).isEqualTo("feed");
+                          assertThat(member.path("name").asString()).isEqualTo("feed");
                           assertThat(member.path("isLearner").asBoolean()).isTrue();
                         }));
   }
@@ -201,13 +201,13 @@ abstract class RealCluster {
   @Order(6)
   void servesPeerEndpoints() throws Exception {
     JsonNode version = cluster.get(proxy.url() + "/version");
-    assertThat(version.path("etcdserver").asText()).startsWith(version() + ".");
-    assertThat(version.path("etcdcluster").asText()).isEqualTo(version() + ".0");
+    assertThat(version.path("etcdserver").asString()).startsWith(version() + ".");
+    assertThat(version.path("etcdcluster").asString()).isEqualTo(version() + ".0");
     assertThat(cluster.get(proxy.url() + "/members"))
         .hasSize(4)
         .extracting(member -> member.path("id").bigIntegerValue().toString())
         .containsExactlyInAnyOrderElementsOf(
-            cluster.members().stream().map(member -> member.path("ID").asText()).toList());
+            cluster.members().stream().map(member -> member.path("ID").asString()).toList());
     if (!version().equals("3.4")) {
       assertThat(cluster.get(proxy.url() + "/downgrade/enabled").asBoolean(true)).isFalse();
     }
@@ -225,7 +225,7 @@ abstract class RealCluster {
   void stalledConnectionsAreReplaced() throws Exception {
     Map<PeerUrls, TcpProxy> proxies = new HashMap<>();
     for (JsonNode member : cluster.members()) {
-      URI url = URI.create(member.path("peerURLs").path(0).asText());
+      URI url = URI.create(member.path("peerURLs").path(0).asString());
       proxies.put(PeerUrls.of(url.toString()), new TcpProxy(url.getPort()));
     }
     UnaryOperator<PeerUrls> through =
@@ -286,9 +286,9 @@ abstract class RealCluster {
     Feeds.assertConsecutive(events);
     assertThat(Feeds.putKeys(events, "late")).isEqualTo(expected);
     JsonNode snapshot = events.get(0);
-    assertThat(snapshot.path("type").asText()).isEqualTo("snapshot");
+    assertThat(snapshot.path("type").asString()).isEqualTo("snapshot");
     assertThat(snapshot.path("index").asLong()).isGreaterThan(5_000);
-    Path file = Path.of(snapshot.path("file").asText());
+    Path file = Path.of(snapshot.path("file").asString());
     assertThat(file).hasSize(snapshot.path("bytes").asLong());
     opensWithEtcdsTools(file);
   }

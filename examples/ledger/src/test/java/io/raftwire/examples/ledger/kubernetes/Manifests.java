@@ -4,17 +4,6 @@ package io.raftwire.examples.ledger.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.cfg.CoercionAction;
-import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
-import com.fasterxml.jackson.databind.type.LogicalType;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.IntOrString;
@@ -31,6 +20,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.MappingIterator;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.cfg.CoercionAction;
+import tools.jackson.databind.cfg.CoercionInputShape;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.databind.type.LogicalType;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** The manifests, decoded strictly with the types that fabric8 generates from Kubernetes' API. */
 record Manifests(List<HasMetadata> objects) {
@@ -44,6 +46,7 @@ record Manifests(List<HasMetadata> objects) {
   private static final ObjectMapper YAML =
       YAMLMapper.builder()
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
           .withCoercionConfig(
               LogicalType.Textual,
@@ -59,7 +62,7 @@ record Manifests(List<HasMetadata> objects) {
     private static final long serialVersionUID = 1L;
 
     @Override
-    public Boolean hasAnySetter(Annotated member) {
+    public Boolean hasAnySetter(MapperConfig<?> config, Annotated member) {
       return false;
     }
   }
@@ -81,7 +84,8 @@ record Manifests(List<HasMetadata> objects) {
     List<HasMetadata> objects = new ArrayList<>();
     try (MappingIterator<JsonNode> documents = YAML.readerFor(JsonNode.class).readValues(text)) {
       for (JsonNode document : documents.readAll()) {
-        String kind = document.path("apiVersion").asText() + " " + document.path("kind").asText();
+        String kind =
+            document.path("apiVersion").asString() + " " + document.path("kind").asString();
         if (!KINDS.containsKey(kind)) {
           throw new IOException(kind + " (expected: one of " + KINDS.keySet() + ")");
         }

@@ -4,9 +4,6 @@ package io.raftwire.examples.ledger.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.ServiceSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
@@ -40,6 +37,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.function.Executable;
+import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * The part of the StatefulSet controller, the DNS, the client service and the operator, clients
@@ -209,13 +209,14 @@ final class RollingUpdate {
   /** Requests the meters as kubernetes.md configures Prometheus. */
   private String scrape(Pod pod) throws IOException, InterruptedException {
     JsonNode job = Manifests.scrapeConfig();
-    int metricsPort = manifests.port(new IntOrString(job.at("/relabel_configs/0/regex").asText()));
-    Path tokenFile = Path.of(job.at("/authorization/credentials_file").asText());
+    int metricsPort =
+        manifests.port(new IntOrString(job.at("/relabel_configs/0/regex").asString()));
+    Path tokenFile = Path.of(job.at("/authorization/credentials_file").asString());
     String token = secret.get(tokenFile.getFileName().toString());
     return send(
         () -> pod,
         to ->
-            to.request(metricsPort, job.get("metrics_path").asText())
+            to.request(metricsPort, job.get("metrics_path").asString())
                 .header("Authorization", "Bearer " + token));
   }
 

@@ -14,6 +14,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 import reactor.netty.ChannelPipelineConfigurer;
 import reactor.netty.ConnectionObserver;
 import reactor.netty.NettyPipeline;
@@ -31,7 +32,8 @@ record HostNameCheck(String host) implements ChannelPipelineConfigurer {
   }
 
   @Override
-  public void onChannelInit(ConnectionObserver observer, Channel channel, SocketAddress address) {
+  public void onChannelInit(
+      ConnectionObserver observer, Channel channel, @Nullable SocketAddress address) {
     channel.pipeline().addAfter(NettyPipeline.SslHandler, null, new Handler());
   }
 

@@ -84,10 +84,6 @@ public final class HttpClients {
             // A busy connection would keep the address of a stale DNS record for good.
             .maxLifeTime(MAX_LIFETIME)
             .lifo()
-            // Reactor Netty 1.4 cannot load its meters with Micrometer 1.15. It loads them to close
-            // a pool that has no registrar, and to open one whose metrics are enabled.
-            .metrics(true, () -> (name, id, address, metrics) -> {})
-            .metrics(false)
             .build();
     this.pooled = client(pool, loops, dialTimeout);
     this.dedicated = client(ConnectionProvider.newConnection(), loops, dialTimeout);

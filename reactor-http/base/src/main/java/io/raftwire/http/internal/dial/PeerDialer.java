@@ -136,7 +136,7 @@ public final class PeerDialer {
     }
   }
 
-  /** Reactor Netty 1.3 takes an NIO domain socket for QUIC, and labels its requests HTTP/3.0. */
+  /** Reactor Netty takes an NIO domain socket for QUIC, and labels its requests HTTP/3.0. */
   private static final class Http11Requests extends ChannelOutboundHandlerAdapter {
 
     @Override

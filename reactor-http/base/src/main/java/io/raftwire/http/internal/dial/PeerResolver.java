@@ -5,7 +5,6 @@ package io.raftwire.http.internal.dial;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.resolver.AddressResolver;
@@ -38,7 +37,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -191,12 +189,9 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
     if (channels.isClosed()) {
       throw new IllegalStateException("the transport is stopped");
     }
-    // Reactor Netty 1.2 recognizes a native transport by the group, and takes a single loop for
-    // NIO.
-    EventLoopGroup group = Objects.requireNonNullElse(loop.parent(), loop);
     return new DnsNameResolverBuilder(loop)
-        .datagramChannelFactory(() -> owned(loops.onChannel(DatagramChannel.class, group)))
-        .socketChannelFactory(() -> owned(loops.onChannel(SocketChannel.class, group)))
+        .datagramChannelFactory(() -> owned(loops.onChannel(DatagramChannel.class, loop)))
+        .socketChannelFactory(() -> owned(loops.onChannel(SocketChannel.class, loop)))
         .resolveCache(NoopDnsCache.INSTANCE)
         .cnameCache(NoopDnsCnameCache.INSTANCE)
         .authoritativeDnsServerCache(NoopAuthoritativeDnsServerCache.INSTANCE)

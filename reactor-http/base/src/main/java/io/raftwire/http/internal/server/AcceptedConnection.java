@@ -35,7 +35,6 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.LongSupplier;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -87,7 +86,6 @@ public final class AcceptedConnection {
   private static final int UNREAD_RESPONSE_FACTOR = 12;
 
   private final Channel channel;
-  private final LongSupplier nanoTime;
   private final long acceptedNanos;
   private final long limitNanos;
   private final int maxPipelinedBytes;
@@ -124,10 +122,8 @@ public final class AcceptedConnection {
   /** The quota against which the connection counts, and for whom. */
   private record Charge(Quota quota, Object owner) {}
 
-  private AcceptedConnection(
-      Channel channel, Duration linkTimeout, ReceiveBudget budget, LongSupplier nanoTime) {
+  private AcceptedConnection(Channel channel, Duration linkTimeout, ReceiveBudget budget) {
     this.channel = channel;
-    this.nanoTime = nanoTime;
     this.limitNanos = linkTimeout.toNanos();
     // Queued requests are not authenticated yet. At a client port, they could otherwise use up the
     // memory of all principals.
@@ -151,13 +147,7 @@ public final class AcceptedConnection {
   /** Installs the handlers on a connection that the transport's listener has just accepted. */
   public static AcceptedConnection accept(
       Channel channel, Duration linkTimeout, ReceiveBudget budget) {
-    return accept(channel, linkTimeout, budget, System::nanoTime);
-  }
-
-  /** Takes the clock of the channel's event loop, which Netty 4.1 does not expose. */
-  static AcceptedConnection accept(
-      Channel channel, Duration linkTimeout, ReceiveBudget budget, LongSupplier nanoTime) {
-    AcceptedConnection connection = new AcceptedConnection(channel, linkTimeout, budget, nanoTime);
+    AcceptedConnection connection = new AcceptedConnection(channel, linkTimeout, budget);
     PeerPipeline.codec(channel, HttpRules.newCodec());
     PeerPipeline.requests(channel, connection.requests);
     return connection;
@@ -181,8 +171,7 @@ public final class AcceptedConnection {
           HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED,
           "raft peers speak HTTP/1.1 (expected: no HTTP/2)");
     }
-    AcceptedConnection connection =
-        new AcceptedConnection(channel, linkTimeout, budget, System::nanoTime);
+    AcceptedConnection connection = new AcceptedConnection(channel, linkTimeout, budget);
     connection.guest = true;
     connection.begin(request.uri());
     PeerPipeline.guest(channel, connection.new Malformed(), connection.requests);
@@ -362,7 +351,7 @@ public final class AcceptedConnection {
   // ---- timeouts ---------------------------------------------------------------------------------
 
   private long now() {
-    return nanoTime.getAsLong();
+    return channel.eventLoop().ticker().nanoTime();
   }
 
   private void tick() {

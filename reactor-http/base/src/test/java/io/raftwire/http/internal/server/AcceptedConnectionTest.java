@@ -46,7 +46,6 @@ class AcceptedConnectionTest {
       "POST /raft HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\n";
 
   private final List<Throwable> errors = new ArrayList<>();
-  private long nanoTime;
   private final EmbeddedChannel channel = connect();
 
   private EmbeddedChannel connect() {
@@ -56,8 +55,7 @@ class AcceptedConnectionTest {
     AcceptedConnection.accept(
         embedded,
         LIMIT,
-        new ReceiveBudget(RaftHttpConfig.builder(MemberId.of(1), ClusterId.of(1)).build()),
-        () -> nanoTime);
+        new ReceiveBudget(RaftHttpConfig.builder(MemberId.of(1), ClusterId.of(1)).build()));
     embedded
         .pipeline()
         .addLast(
@@ -93,7 +91,6 @@ class AcceptedConnectionTest {
 
   private void advanceTime(Duration time) {
     for (Duration left = time; left.compareTo(Duration.ZERO) > 0; left = left.minus(TICK)) {
-      nanoTime += TICK.toNanos();
       channel.advanceTimeBy(TICK.toNanos(), TimeUnit.NANOSECONDS);
       channel.runPendingTasks();
     }

@@ -2,14 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.internal.probe;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * The response to a probe (Go's {@code probing.Health}).
@@ -37,22 +39,22 @@ record ProbeHealth(boolean ok, Instant now) {
   static ProbeHealth parse(String text) throws IOException {
     boolean ok = false;
     Instant now = null;
-    try (JsonParser json = JSON.createParser(text)) {
+    try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), text)) {
       if (json.nextToken() != JsonToken.START_OBJECT) {
         throw invalid(text, null);
       }
-      while (json.nextToken() == JsonToken.FIELD_NAME) {
+      while (json.nextToken() == JsonToken.PROPERTY_NAME) {
         String field = json.currentName();
         JsonToken value = json.nextToken();
         if (field.equals("OK")) {
           ok = value == JsonToken.VALUE_TRUE;
         } else if (field.equals("Now") && value == JsonToken.VALUE_STRING) {
-          now = OffsetDateTime.parse(json.getText()).toInstant();
+          now = OffsetDateTime.parse(json.getString()).toInstant();
         } else {
           json.skipChildren();
         }
       }
-    } catch (DateTimeException e) {
+    } catch (JacksonException | DateTimeException e) {
       throw invalid(text, e);
     }
     if (now == null) {

@@ -663,21 +663,24 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
       Item item = items.next();
       position = item.position();
       currentPosition = position;
-      if (item instanceof Command command) {
-        time.advance(command.timestamp());
-        apply(command);
-        applied++;
-        sharedCommands = effects.passed(position);
-      } else if (item instanceof Deadline && Timestamps.isReset(item.entry().getData())) {
-        time.set(Timestamps.read(item.entry().getData()));
-        sessions.requestIds().timeReset(time.applied().toEpochMilli());
-      } else if (item instanceof Deadline) {
-        fire(item);
-      } else if (item instanceof RaftEntry other) {
-        if (position > storedPosition && machine instanceof RaftEntryListener listener) {
-          listener.onRaftEntry(other.entry(), other.members());
+      switch (item) {
+        case Command command -> {
+          time.advance(command.timestamp());
+          apply(command);
+          applied++;
+          sharedCommands = effects.passed(position);
         }
-        afterFlush.add(other.onApplied());
+        case Deadline(Entry entry) when Timestamps.isReset(entry.getData()) -> {
+          time.set(Timestamps.read(entry.getData()));
+          sessions.requestIds().timeReset(time.applied().toEpochMilli());
+        }
+        case Deadline _ -> fire(item);
+        case RaftEntry other -> {
+          if (position > storedPosition && machine instanceof RaftEntryListener listener) {
+            listener.onRaftEntry(other.entry(), other.members());
+          }
+          afterFlush.add(other.onApplied());
+        }
       }
     }
     currentPosition = 0;

@@ -76,10 +76,6 @@ public final class SystemEnvironment implements Environment {
    */
   @SuppressWarnings("unchecked") // The handle takes a thread.
   private static Predicate<Thread> isResultsThread() {
-    Thread current = Thread.currentThread();
-    ClassLoader loader = current.getContextClassLoader();
-    // The JDK defines the proxy's class in the context class loader.
-    current.setContextClassLoader(null);
     try {
       MethodHandles.Lookup jdk = MethodHandles.publicLookup();
       MethodHandle name =
@@ -93,8 +89,6 @@ public final class SystemEnvironment implements Environment {
               name, MethodHandles.insertArguments(startsWith, 1, Isolation.RESULTS_THREAD)));
     } catch (ReflectiveOperationException e) {
       throw new LinkageError(e.getMessage(), e);
-    } finally {
-      current.setContextClassLoader(loader);
     }
   }
 

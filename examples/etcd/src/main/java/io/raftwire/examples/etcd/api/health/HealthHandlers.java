@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.api.health;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftwire.examples.etcd.api.ApiContext;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmType;
 import io.raftwire.examples.etcd.protocol.EtcdError;
@@ -19,6 +17,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The HTTP handlers for health checks and {@code /version} (etcd's api/etcdhttp). */
 public final class HealthHandlers {

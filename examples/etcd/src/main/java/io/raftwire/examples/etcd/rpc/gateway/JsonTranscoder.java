@@ -2,11 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.rpc.gateway;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
@@ -17,7 +12,6 @@ import com.google.protobuf.WireFormat;
 import io.raftwire.examples.etcd.protocol.EtcdError.Status;
 import io.raftwire.examples.etcd.rpc.GrpcException;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.InputStreamReader;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -29,6 +23,12 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Converts a JSON object to protobuf's binary format, by the rules of Go's protojson with {@code
@@ -58,7 +58,7 @@ final class JsonTranscoder {
 
   private static final JsonFactory JSON =
       JsonFactory.builder()
-          .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES) // Clients choose the names.
+          .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES) // Clients choose the names.
           .streamReadConstraints(
               StreamReadConstraints.builder()
                   .maxNestingDepth(MAX_JSON_DEPTH)
@@ -81,17 +81,15 @@ final class JsonTranscoder {
   static ByteString transcode(Descriptor type, ByteString object) {
     try (JsonParser json =
         JSON.createParser(
+            ObjectReadContext.empty(),
             new InputStreamReader(object.newInput(), StandardCharsets.UTF_8.newDecoder()))) {
       JsonTranscoder transcoder = new JsonTranscoder(json);
       json.nextToken();
       transcoder.fields(type, 0);
       return transcoder.output.toByteString();
-    } catch (JsonProcessingException e) {
-      throw malformed(abbreviate(e.getOriginalMessage()));
-    } catch (CharacterCodingException e) {
-      throw malformed("invalid UTF-8");
-    } catch (IOException e) {
-      throw new IllegalStateException("Reading from memory failed", e);
+    } catch (JacksonException e) {
+      boolean encoding = e.getCause() instanceof CharacterCodingException;
+      throw malformed(encoding ? "invalid UTF-8" : abbreviate(e.getOriginalMessage()));
     }
   }
 
@@ -99,12 +97,12 @@ final class JsonTranscoder {
     return new GrpcException(Status.INVALID_ARGUMENT, "bad JSON: " + reason);
   }
 
-  private void fields(Descriptor type, int depth) throws IOException {
+  private void fields(Descriptor type, int depth) {
     if (depth > MAX_MESSAGE_DEPTH) {
       throw malformed("messages nest too deep (expected: at most " + MAX_MESSAGE_DEPTH + ")");
     }
     Set<Object> seen = new HashSet<>();
-    while (json.nextToken() == JsonToken.FIELD_NAME) {
+    while (json.nextToken() == JsonToken.PROPERTY_NAME) {
       FieldDescriptor field = field(type, json.currentName());
       JsonToken value = json.nextToken();
       if (field == null) {
@@ -130,7 +128,7 @@ final class JsonTranscoder {
     return null;
   }
 
-  private void values(FieldDescriptor field, int depth) throws IOException {
+  private void values(FieldDescriptor field, int depth) {
     if (!field.isRepeated()) {
       value(field, depth);
       return;
@@ -141,7 +139,7 @@ final class JsonTranscoder {
     }
   }
 
-  private void value(FieldDescriptor field, int depth) throws IOException {
+  private void value(FieldDescriptor field, int depth) {
     switch (field.getType()) {
       case MESSAGE -> {
         expect(json.hasToken(JsonToken.START_OBJECT), field, "an object");
@@ -165,9 +163,9 @@ final class JsonTranscoder {
   }
 
   /** An unknown name is discarded like an unknown field; an unknown number is kept. */
-  private void enumValue(FieldDescriptor field) throws IOException {
+  private void enumValue(FieldDescriptor field) {
     if (json.hasToken(JsonToken.VALUE_STRING)) {
-      EnumValueDescriptor known = field.getEnumType().findValueByName(json.getText());
+      EnumValueDescriptor known = field.getEnumType().findValueByName(json.getString());
       if (known != null) {
         output.number(field, known.getNumber());
       }
@@ -177,8 +175,8 @@ final class JsonTranscoder {
   }
 
   /** Accepts any JSON number with an integral value, such as 1.5e1, with or without quotes. */
-  private long integer(FieldDescriptor field, int bits, boolean signed) throws IOException {
-    BigInteger value = json.currentToken().isScalarValue() ? integer(json.getText()) : null;
+  private long integer(FieldDescriptor field, int bits, boolean signed) {
+    BigInteger value = json.currentToken().isScalarValue() ? integer(json.getString()) : null;
     if (value == null || (signed ? value.bitLength() >= bits : !fitsUnsigned(value, bits))) {
       throw unexpected(field, field.getType().name().toLowerCase(Locale.ROOT));
     }
@@ -206,17 +204,17 @@ final class JsonTranscoder {
     return value.signum() >= 0 && value.bitLength() <= bits;
   }
 
-  private byte[] string(FieldDescriptor field) throws IOException {
+  private byte[] string(FieldDescriptor field) {
     expect(json.hasToken(JsonToken.VALUE_STRING), field, "a string");
-    String text = json.getText();
+    String text = json.getString();
     expect(StandardCharsets.UTF_8.newEncoder().canEncode(text), field, "paired surrogates");
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
   /** Accepts both alphabets, with or without padding. */
-  private byte[] base64(FieldDescriptor field) throws IOException {
+  private byte[] base64(FieldDescriptor field) {
     expect(json.hasToken(JsonToken.VALUE_STRING), field, "a base64 string");
-    String text = json.getText();
+    String text = json.getString();
     // Go chooses padding by the length with line breaks, and then ignores them.
     boolean padded = text.length() % 4 == 0;
     String digits = text.replace("\n", "").replace("\r", "");
@@ -229,15 +227,15 @@ final class JsonTranscoder {
     }
   }
 
-  private void expect(boolean holds, FieldDescriptor field, String expected) throws IOException {
+  private void expect(boolean holds, FieldDescriptor field, String expected) {
     if (!holds) {
       throw unexpected(field, expected);
     }
   }
 
-  private GrpcException unexpected(FieldDescriptor field, String expected) throws IOException {
+  private GrpcException unexpected(FieldDescriptor field, String expected) {
     return malformed(
-        "%s: %s (expected: %s)".formatted(field.getName(), abbreviate(json.getText()), expected));
+        "%s: %s (expected: %s)".formatted(field.getName(), abbreviate(json.getString()), expected));
   }
 
   private static String abbreviate(String text) {

@@ -64,7 +64,7 @@ public final class Gzip {
         .setInt(1, frame.size() - MessageReader.HEAD);
   }
 
-  /** The JDK 17 class calls {@code read} recursively for each empty member of a gzip file. */
+  /** The JDK's class calls {@code read} recursively for each empty member of a gzip file. */
   private static final class BoundedInputStream extends GZIPInputStream {
 
     private static final int MAX_EMPTY_MEMBERS = 100;

@@ -2,12 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.store.membership;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.google.protobuf.ByteString;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +10,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.io.JsonStringEncoder;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * A JSON object that is written exactly as Go does, since members compare their stored data byte
@@ -47,18 +48,18 @@ public final class JsonObject {
   }
 
   private static @Nullable Object read(String text) {
-    try (JsonParser parser = FACTORY.createParser(text)) {
+    try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
       return parser.nextToken() == null ? null : read(parser);
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw new IllegalArgumentException("not JSON: " + text, e);
     }
   }
 
-  private static @Nullable Object read(JsonParser parser) throws IOException {
+  private static @Nullable Object read(JsonParser parser) {
     JsonToken token = parser.currentToken();
     if (token == JsonToken.START_OBJECT) {
       JsonObject object = new JsonObject();
-      for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+      for (String name = parser.nextName(); name != null; name = parser.nextName()) {
         parser.nextToken();
         object.put(name, read(parser));
       }
@@ -72,7 +73,7 @@ public final class JsonObject {
       return array;
     }
     return switch (token) {
-      case VALUE_STRING -> parser.getText();
+      case VALUE_STRING -> parser.getString();
       case VALUE_NUMBER_INT -> parser.getBigIntegerValue().longValue();
       case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
       default -> null;
@@ -150,7 +151,7 @@ public final class JsonObject {
 
   private static String write(@Nullable Object value) {
     if (value instanceof String string) {
-      String escaped = new String(JsonStringEncoder.getInstance().quoteAsString(string));
+      String escaped = new String(JsonStringEncoder.getInstance().quoteAsCharArray(string));
       // Go also escapes HTML characters.
       return '"'
           + escaped.replace("<", "\\u003c").replace(">", "\\u003e").replace("&", "\\u0026")

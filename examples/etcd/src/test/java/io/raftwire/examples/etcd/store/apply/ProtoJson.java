@@ -2,10 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.store.apply;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -13,6 +9,10 @@ import com.google.protobuf.Message;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Converts messages to the JSON of etcd's gateway. */
 final class ProtoJson {
@@ -40,11 +40,11 @@ final class ProtoJson {
   private static JsonNode single(FieldDescriptor field, Object value) {
     return switch (field.getJavaType()) {
       case MESSAGE -> write((Message) value);
-      case ENUM -> JSON.textNode(((EnumValueDescriptor) value).getName());
+      case ENUM -> JSON.stringNode(((EnumValueDescriptor) value).getName());
       case BYTE_STRING ->
-          JSON.textNode(Base64.getEncoder().encodeToString(((ByteString) value).toByteArray()));
+          JSON.stringNode(Base64.getEncoder().encodeToString(((ByteString) value).toByteArray()));
       case BOOLEAN -> JSON.booleanNode((Boolean) value);
-      case INT, LONG, STRING, FLOAT, DOUBLE -> JSON.textNode(value.toString());
+      case INT, LONG, STRING, FLOAT, DOUBLE -> JSON.stringNode(value.toString());
     };
   }
 

@@ -4,9 +4,6 @@ package io.raftwire.examples.etcd.store.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
 import io.raftwire.examples.etcd.Programs;
 import io.raftwire.examples.etcd.RealMember;
@@ -28,6 +25,9 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Verifies that etcd and the store respond identically to random requests, including invalid ones,
@@ -138,7 +138,7 @@ class SameAsEtcdInteropTest {
   }
 
   private static boolean isInvalid(JsonNode response) {
-    return response.path("message").asText().equals(EtcdError.INVALID_AUTH_TOKEN.text());
+    return response.path("message").asString().equals(EtcdError.INVALID_AUTH_TOKEN.text());
   }
 
   private void compare(RealMember member, InternalRaftRequest request, String user, int round)
@@ -164,7 +164,7 @@ class SameAsEtcdInteropTest {
     String token = tokens.getOrDefault(user, "");
     if (token.isEmpty() && !user.isEmpty()) {
       Map<String, String> login = Map.of("name", user, "password", "p");
-      token = member.tryPost("/v3/auth/authenticate", login, "").path("token").asText();
+      token = member.tryPost("/v3/auth/authenticate", login, "").path("token").asString();
       tokens.put(user, token);
     }
     return token;

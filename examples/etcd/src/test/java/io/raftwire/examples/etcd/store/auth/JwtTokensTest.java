@@ -92,7 +92,7 @@ class JwtTokensTest {
       real.post("/v3/auth/user/add", login);
       real.post("/v3/auth/user/grant", Map.of("user", "root", "role", "root"));
       real.post("/v3/auth/enable", Map.of());
-      String theirs = real.post("/v3/auth/authenticate", login).path("token").asText();
+      String theirs = real.post("/v3/auth/authenticate", login).path("token").asString();
 
       assertThat(ours.caller(theirs, 9)).isEqualTo(new Caller(root, 3));
       real.post("/v3/kv/put", Map.of("key", "aw=="), ours.assign(root, "", 1, 3));

@@ -5,7 +5,6 @@ package io.raftwire.examples.etcd.store.mvcc;
 import static io.raftwire.examples.etcd.RealMember.base64;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftwire.examples.etcd.Programs;
 import io.raftwire.examples.etcd.RealMember;
@@ -20,6 +19,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** The same changes to a real etcd and to a store lead to the same HashKV. */
 @Tag("interop")

@@ -1,0 +1,106 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.raftwire</groupId>
+    <artifactId>raftwire-examples</artifactId>
+    <version>0.3.0</version>
+  </parent>
+  <artifactId>raftwire-jars-tests</artifactId>
+  <name>Raftwire Runnable Jar Tests</name>
+  <description>Tests the runnable jars as they are packaged</description>
+
+  <properties>
+    <maven.install.skip>true</maven.install.skip>
+    <forkCount>1</forkCount>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+
+    <!-- These only order the build. The benchmark follows the admin tool, etcd and the learner. -->
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-bench</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-counter</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-journal</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-ledger</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-locks</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-microraft</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-raftexample</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-shards</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-transport-example</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>
