@@ -98,6 +98,8 @@
     <surefire.version>3.7.0</surefire.version>
 
     <skipTests>false</skipTests>
+    <!-- CI tests the examples beside the libraries, in a build of their own. -->
+    <skipLibraryTests>false</skipLibraryTests>
     <!-- Tags left out of a run; the profiles of the same names bring them back. -->
     <test.excluded.long>long</test.excluded.long>
     <test.excluded.interop>interop</test.excluded.interop>

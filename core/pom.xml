@@ -29,6 +29,7 @@
   </modules>
 
   <properties>
+    <skipTests>${skipLibraryTests}</skipTests>
     <test.agent>${blockhound.agent}</test.agent>
   </properties>
 

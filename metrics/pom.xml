@@ -18,6 +18,7 @@
   </modules>
 
   <properties>
+    <skipTests>${skipLibraryTests}</skipTests>
     <forkCount>1</forkCount>
   </properties>
 

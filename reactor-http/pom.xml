@@ -21,6 +21,7 @@
   </modules>
 
   <properties>
+    <skipTests>${skipLibraryTests}</skipTests>
     <test.agent>${blockhound.agent}</test.agent>
     <!-- Internal packages are exported to our other modules. ProjectArchitectureTest checks the API. -->
     <lint.exclusions>,-exports</lint.exclusions>

@@ -122,8 +122,8 @@ class AdminNodeTest {
       Lab.await(() -> nodes.get(0).status().leader().isEmpty());
       JsonNode alone = lab.json("status", "@1");
       assertThat(alone.get("state").asString()).isEqualTo("no leader");
-      assertThat(alone.findValuesAsString("ready")).containsExactly("false", "null", "null");
-      assertThat(alone.findValuesAsString("reason")).containsExactly("no leader", "null", "null");
+      assertThat(alone.findValues("ready")).hasToString("[false, null, null]");
+      assertThat(alone.findValues("reason")).hasToString("[\"no leader\", null, null]");
       assertThat(alone.at("/members/0/commitIndex").asLong())
           .isEqualTo(nodes.get(0).status().commitIndex());
       lab.fails(4, "status", "@1", "--check");

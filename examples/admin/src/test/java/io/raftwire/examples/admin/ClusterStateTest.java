@@ -47,6 +47,8 @@ class ClusterStateTest {
   private static void check(JsonNode expected, Function<String, @Nullable Object> actual) {
     expected.forEachEntry(
         (key, value) ->
-            assertThat(String.valueOf(actual.apply(key))).as(key).isEqualTo(value.asString()));
+            assertThat(String.valueOf(actual.apply(key)))
+                .as(key)
+                .isEqualTo(value.asString("null")));
   }
 }

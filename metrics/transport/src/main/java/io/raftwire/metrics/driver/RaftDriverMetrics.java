@@ -70,8 +70,7 @@ public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
   /**
    * Registers the meters of one of several drivers in the given registry.
    *
-   * @param tags added to every meter. Give the same ones to the recorder of the driver's transport,
-   *     and the same keys to all drivers.
+   * @param tags added to every meter. Give the same ones to the recorder of the driver's transport.
    */
   public RaftDriverMetrics(MeterRegistry registry, Iterable<Tag> tags) {
     clock = registry.config().clock();

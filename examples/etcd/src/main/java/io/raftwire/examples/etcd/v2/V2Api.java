@@ -20,6 +20,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.netty.http.server.HttpServerRequest;
 import reactor.netty.http.server.HttpServerResponse;
+import tools.jackson.core.StreamWriteConstraints;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Serves all paths under {@code /v2} (etcd's api/v2http). */
@@ -28,6 +31,14 @@ public final class V2Api implements Routes.Handler {
   private static final String KEYS = "/v2/keys";
   private static final List<String> METHODS = List.of("HEAD", "GET", "PUT", "POST", "DELETE");
   private static final String FORM = "application/x-www-form-urlencoded";
+
+  // Each of a listing's 256 directories takes two levels.
+  private static final JsonMapper JSON =
+      new JsonMapper(
+          JsonFactory.builder()
+              .streamWriteConstraints(
+                  StreamWriteConstraints.builder().maxNestingDepth(1000).build())
+              .build());
 
   private final LocalMember member;
   private final V2Keys keys;
@@ -130,6 +141,7 @@ public final class V2Api implements Routes.Handler {
 
   /** Encodes a line on the heap, so that the buffer needs no release after a disconnect. */
   private static ByteBuf line(ObjectNode json) {
-    return Unpooled.wrappedBuffer((json + "\n").getBytes(StandardCharsets.UTF_8));
+    return Unpooled.wrappedBuffer(
+        (JSON.writeValueAsString(json) + "\n").getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -16,6 +16,7 @@ import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.server.Internals;
 import io.raftwire.examples.etcd.store.apply.Outcome;
 import io.raftwire.examples.etcd.store.mvcc.KvRead;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -84,6 +85,16 @@ class V2ApiTest {
     long index = client.send("PUT /keys/a/b value=1").json().at("/node/modifiedIndex").asLong();
     String replay = "GET /keys/a?wait=true&recursive=true&waitIndex=" + (index - 1);
     assertThat(client.send(replay).json().at("/node/key").asString()).isEqualTo("/a/b");
+  }
+
+  @Test
+  void aListingHasAKeyOfTheGreatestDepth() throws Exception {
+    String key = "/a".repeat(256);
+    client.send("PUT /keys" + key + " value=1");
+
+    try (var body = client.begin("GET /keys?recursive=true").body()) {
+      assertThat(body).asString(StandardCharsets.UTF_8).contains("\"" + key + "\"");
+    }
   }
 
   @Test

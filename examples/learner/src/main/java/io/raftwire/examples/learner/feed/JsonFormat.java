@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamWriteConstraints;
 import tools.jackson.core.json.JsonFactory;
 
 /**
@@ -22,7 +23,11 @@ import tools.jackson.core.json.JsonFactory;
  */
 public final class JsonFormat implements EventFormat {
 
-  private static final JsonFactory JSON = new JsonFactory();
+  // Each of the 300 nested transactions that a member accepts takes three levels.
+  private static final JsonFactory JSON =
+      JsonFactory.builder()
+          .streamWriteConstraints(StreamWriteConstraints.builder().maxNestingDepth(1000).build())
+          .build();
 
   @Override
   public String line(FeedEvent event) {

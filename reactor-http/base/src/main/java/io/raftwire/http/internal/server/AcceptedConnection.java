@@ -230,7 +230,7 @@ public final class AcceptedConnection {
     return now() - acceptedNanos;
   }
 
-  /** Returns the time of the last read or write, by {@link System#nanoTime}. */
+  /** Returns the time of the last read or write, in nanoseconds of the event loop's ticker. */
   public long lastActivityNanos() {
     return lastActivityNanos;
   }

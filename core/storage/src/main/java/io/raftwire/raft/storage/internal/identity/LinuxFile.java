@@ -4,6 +4,7 @@ package io.raftwire.raft.storage.internal.identity;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -17,7 +18,6 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.net.URLDecoder;
 import java.nio.file.FileSystemException;
-import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +30,7 @@ final class LinuxFile implements Closeable {
   /** The outcome of a request to the kernel. */
   enum Outcome {
     GRANTED,
-    /** Another open file prevents it. */
+    /** Another open file prevents it, or may do so: a lease on another user's file is refused. */
     CONFLICT,
     /** The kernel or the file system has refused it for another reason. */
     UNSUPPORTED
@@ -45,7 +45,9 @@ final class LinuxFile implements Closeable {
   private static final short F_WRLCK = 1;
   private static final short F_UNLCK = 2;
   private static final int EAGAIN = 11;
+  private static final int EACCES = 13;
   private static final int STRUCT_FLOCK_BYTES = 32;
+  private static final int L_START_OFFSET = 8;
 
   private record Libc(MethodHandle open, MethodHandle fcntl, MethodHandle close) {}
 
@@ -88,12 +90,12 @@ final class LinuxFile implements Closeable {
   }
 
   /**
-   * Opens a file that exists.
+   * Opens an existing file of the default file system.
    *
-   * @return null on other systems and file systems, or if the JVM denies native access
+   * @return null on other systems, or if the JVM denies native access
    */
   static @Nullable LinuxFile open(Path file, boolean writable) throws IOException {
-    if (LIBC == null || !file.getFileSystem().equals(FileSystems.getDefault())) {
+    if (LIBC == null) {
       return null;
     }
     // Only the URI has the bytes of a name that the locale's character set cannot represent.
@@ -109,11 +111,11 @@ final class LinuxFile implements Closeable {
   }
 
   /**
-   * Takes an open file description lock on the whole file. It conflicts with a POSIX lock, but
+   * Takes an open file description lock from a byte offset on. It conflicts with a POSIX lock, but
    * unlike that, it stays when the process closes another descriptor of the file.
    */
-  Outcome tryLock() {
-    return setLock(F_WRLCK);
+  Outcome tryLock(long start) {
+    return setLock(F_WRLCK, start);
   }
 
   /** Takes a read lease, which conflicts with any process that has the file open for writing. */
@@ -121,11 +123,12 @@ final class LinuxFile implements Closeable {
     return fcntl(F_SETLEASE, MemorySegment.ofAddress(F_RDLCK));
   }
 
-  private Outcome setLock(short type) {
+  private Outcome setLock(short type, long start) {
     try (Arena arena = Arena.ofConfined()) {
-      // The type comes first. Zeros in the other fields mean the whole file.
+      // The type comes first. A length of 0 has no end.
       MemorySegment flock = arena.allocate(STRUCT_FLOCK_BYTES, Long.BYTES);
       flock.set(JAVA_SHORT, 0, type);
+      flock.set(JAVA_LONG, L_START_OFFSET, start);
       return fcntl(F_OFD_SETLK, flock);
     }
   }
@@ -133,7 +136,7 @@ final class LinuxFile implements Closeable {
   private Outcome fcntl(int command, MemorySegment argument) {
     return switch (call(libc.fcntl, descriptor, command, argument)) {
       case 0 -> Outcome.GRANTED;
-      case -EAGAIN -> Outcome.CONFLICT;
+      case -EAGAIN, -EACCES -> Outcome.CONFLICT;
       default -> Outcome.UNSUPPORTED;
     };
   }
@@ -157,7 +160,7 @@ final class LinuxFile implements Closeable {
   @Override
   public void close() {
     // A child process that is just starting shares the open file, and would keep the lock.
-    setLock(F_UNLCK);
+    setLock(F_UNLCK, 0);
     call(libc.close, descriptor);
   }
 }

@@ -98,7 +98,7 @@ public final class LockFile implements Closeable {
     LinuxFile linux = null;
     try {
       channel = DurableFiles.open(directory.resolve(NAME), CREATE, READ, WRITE);
-      linux = LinuxFile.open(key.resolve(NAME), true);
+      linux = hasProcesses(directory) ? LinuxFile.open(key.resolve(NAME), true) : null;
       if (!tryLock(linux, channel)) {
         throw new InUse("another process");
       }
@@ -121,7 +121,8 @@ public final class LockFile implements Closeable {
   private static boolean tryLock(@Nullable LinuxFile linux, FileChannel channel)
       throws IOException, InUse {
     try {
-      return switch (linux == null ? Outcome.UNSUPPORTED : linux.tryLock()) {
+      // SMB's locks are mandatory, so one on the holder's record would keep the channel from it.
+      return switch (linux == null ? Outcome.UNSUPPORTED : linux.tryLock(MAX_HOLDER_BYTES)) {
         case GRANTED -> true;
         case CONFLICT -> false;
         case UNSUPPORTED -> channel.tryLock() != null;
@@ -136,7 +137,8 @@ public final class LockFile implements Closeable {
     for (Path marker : DurableFiles.list(directory)) {
       if (MARKER.matcher(DurableFiles.name(marker)).matches()) {
         try (LinuxFile file = LinuxFile.open(marker, false)) {
-          // NFS also reports a conflict if it cannot find out, so the error has a remedy.
+          // On NFS, or for another user's file, the conflict may be false. So the error has a
+          // remedy.
           if (file != null && file.tryLease() == Outcome.CONFLICT) {
             throw new IOException(
                 "%s is in use by another process (expected: one directory per member; if no other process runs, delete %s)"

@@ -14,6 +14,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.io.JsonStringEncoder;
 import tools.jackson.core.json.JsonFactory;
 
@@ -24,7 +25,11 @@ import tools.jackson.core.json.JsonFactory;
  */
 public final class JsonObject {
 
-  private static final JsonFactory FACTORY = new JsonFactory();
+  // In the v2 store of a real member's snapshot, each directory of a key takes two levels.
+  private static final JsonFactory FACTORY =
+      JsonFactory.builder()
+          .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(1000).build())
+          .build();
 
   private final Map<String, @Nullable Object> fields = new LinkedHashMap<>();
 
