@@ -158,8 +158,10 @@ class RunnableJarsIT {
         .map(word -> word.group().replace("{url}", Ports.freeUrl()))
         .forEach(word -> command.add(word.replace("{port}", "" + Ports.free())));
     Path log = directory.resolve("output.log");
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().remove("JAVA_TOOL_OPTIONS");
     Process process =
-        new ProcessBuilder(command)
+        builder
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
