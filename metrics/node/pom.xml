@@ -13,6 +13,7 @@
 
   <properties>
     <release.skip>false</release.skip>
+    <forkCount>2</forkCount>
     <!-- The API names types of the node, which is optional and so cannot be required transitively. -->
     <lint.exclusions>,-exports</lint.exclusions>
     <!-- The browser tests need Playwright, which is large; the interop profile enables both. -->

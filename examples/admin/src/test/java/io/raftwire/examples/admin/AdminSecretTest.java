@@ -242,6 +242,7 @@ class AdminSecretTest {
             TIMEOUT,
             "--url=" + secure);
     tool.command().addAll(List.of(options));
+    tool.environment().remove("JAVA_TOOL_OPTIONS"); // The JVM would print it.
     tool.environment().putAll(variables);
     return new String(
         tool.redirectErrorStream(true).start().getInputStream().readAllBytes(), UTF_8);

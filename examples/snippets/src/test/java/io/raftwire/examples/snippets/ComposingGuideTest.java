@@ -174,7 +174,6 @@ class ComposingGuideTest {
         "aDeploymentWithOtherFoundersIsRefused",
         "aDeploymentWithAnotherNameIsRefused",
         "aQueryBesideWritesSeesOnlyWholeCommands",
-        "eachCommandOfAFloodFromAFollowerIsAppliedOnce",
         "noWriteFailsWhenTheLeaderIsKilled",
         "anInvalidCommandStopsNoMember",
         "aCancellationClosesAllParts",
@@ -193,6 +192,13 @@ class ComposingGuideTest {
       String source = imports(scenario) + service + code(scenario);
       run("TallyScenario", source, directory.toString(), name);
     }
+  }
+
+  /** It encrypts 600 MB, which takes a minute without the optimizing compiler. */
+  @Test
+  @Tag("extended")
+  void theServiceUnderAFlood() throws Exception {
+    theService("eachCommandOfAFloodFromAFollowerIsAppliedOnce");
   }
 
   @Test

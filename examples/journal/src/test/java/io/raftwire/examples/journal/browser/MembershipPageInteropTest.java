@@ -30,6 +30,7 @@ import reactor.core.scheduler.Schedulers;
 
 /** Watches in a real browser how a process of the journal joins by a snapshot, and is removed. */
 @Tag("interop")
+@Tag("extended")
 @Timeout(600)
 class MembershipPageInteropTest {
 
