@@ -57,14 +57,14 @@ class RunnableJarsIT {
           bench       | --help                                               | Usage
           counter     | 1 {url}                                              | waiting for a cluster
           etcd        | --listen-client-urls={url} --listen-peer-urls={url}  | ready to serve
-          journal     | 1 {url} {port} 1={url}                               | started
+          journal     | 1 {url} {port} {url}                                 | started
           learner     | --endpoints {url} --listen-peer-urls {url} --data-dir data | refused
           ledger      | --server.port=0 --raftwire.url={url}                 | Started
           locks       | --server.port=0 --raftwire.url={url}                 | Started
-          microraft   | ''                                                   | started
-          raftexample | 1 {url} {port}                                       | started
+          microraft   | ''                                                   | 2
+          raftexample | 1 {url} {port}                                       | became LEADER
           shards      | 1                                                    | started
-          transport   | ''                                                   | started
+          transport   | ''                                                   | consumed 100
           """)
   void aJarStartsWithoutAWarningOfTheJvmOrOfLogback(String name, String arguments, String expected)
       throws Exception {
