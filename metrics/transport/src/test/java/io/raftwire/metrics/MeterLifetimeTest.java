@@ -116,6 +116,7 @@ class MeterLifetimeTest {
     push.config().commonTags("application", "test");
     MeterRegistry both = new CompositeMeterRegistry(clock).add(registry).add(push);
     RaftTransport one = sendAppends(recorder(both), 100);
+    awaitCounted(100);
 
     one.removePeer(TWO);
     eventually(() -> assertThat(both.find("raftwire.peer.active").meters()).isEmpty());
@@ -143,6 +144,7 @@ class MeterLifetimeTest {
   @Tag("long")
   void aRemovedPeerThatGoesOnDiallingDoesNotReturn() {
     RaftTransport one = sendAppends(recorder(registry), 1);
+    awaitCounted(1);
     one.removePeer(TWO);
     eventually(() -> assertThat(registry.find("raftwire.peer.active").meters()).isEmpty());
     assertThat(sum(registry, SENT)).isEqualTo(APPEND.getSerializedSize());
@@ -155,6 +157,12 @@ class MeterLifetimeTest {
     eventually(
         () -> assertThat(sum(registry, "raftwire.sent.wire.bytes", posts)).isGreaterThan(10_000));
     assertThat(ofTwo(registry)).isEmpty();
+  }
+
+  /** The sender counts a message after its write, so possibly after the receiver has it. */
+  private void awaitCounted(int appends) {
+    eventually(
+        () -> assertThat(sum(registry, SENT)).isEqualTo(appends * APPEND.getSerializedSize()));
   }
 
   @Test

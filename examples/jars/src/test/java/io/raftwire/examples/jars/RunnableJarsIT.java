@@ -57,7 +57,7 @@ class RunnableJarsIT {
           bench       | --help                                               | Usage
           counter     | 1 {url}                                              | waiting for a cluster
           etcd        | --listen-client-urls={url} --listen-peer-urls={url}  | ready to serve
-          journal     | 1 {url} {port} {url}                                 | started
+          journal     | 1 {url} {port} {url}                                 | waits for a leader
           learner     | --endpoints {url} --listen-peer-urls {url} --data-dir data | refused
           ledger      | --server.port=0 --raftwire.url={url}                 | Started
           locks       | --server.port=0 --raftwire.url={url}                 | Started
