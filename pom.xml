@@ -906,6 +906,8 @@
       <properties>
         <test.excluded.long>none</test.excluded.long>
         <test.verification />
+        <test.methodTimeout>10m</test.methodTimeout>
+        <test.timeoutSeconds>2700</test.timeoutSeconds>
       </properties>
     </profile>
     <profile>

@@ -9,14 +9,14 @@
   </parent>
   <artifactId>raftwire-testkit</artifactId>
   <name>Raftwire Test Kit</name>
-  <description>Free ports, a TCP proxy and retries for Raftwire's own tests. It is not released.</description>
+  <description>Free ports, a TCP proxy, retries and requests for Raftwire's own tests. It is not released.</description>
 
   <properties>
     <forkCount>1</forkCount>
   </properties>
 
   <dependencies>
-    <!-- Only Retries needs it, and the transport's tests run without a client. -->
+    <!-- Only Retries and GroupRequests need it, and the transport's tests run without a client. -->
     <dependency>
       <groupId>io.raftwire</groupId>
       <artifactId>raftwire-client</artifactId>

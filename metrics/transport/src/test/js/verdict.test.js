@@ -220,6 +220,35 @@ after(
   'warn: One more failure would stop 2 groups',
 );
 
+const diverged = (outcome, position, count = 1) => ({count, group: '7', outcome, position});
+
+after(
+  'a member whose state differs',
+  {},
+  ({reports}) =>
+    Object.assign(reports[2], {
+      condition: 'state differs',
+      conditionName: 'STATE_DIFFERS',
+      diverged: diverged('DIFFERS', '12000'),
+    }),
+  "bad: The state of member 2 differs from the majority's; it last agreed at position 12000",
+);
+
+after(
+  'members without a majority for any state',
+  {},
+  ({reports}) =>
+    Object.values(reports).forEach(one => (one.diverged = diverged('NO_MAJORITY', '0'))),
+  'bad: No majority agrees on the state of member 1; it has never agreed',
+);
+
+after(
+  'replicas of a ready host whose states differ',
+  {kind: 'host'},
+  ({reports}) => (reports[3].diverged = diverged('DIFFERS', '9000', 3)),
+  "bad: The state of group 7 and 2 more on host 3 differs from the majority's; it last agreed at position 9000",
+);
+
 after(
   'failed groups of another host',
   {kind: 'host'},

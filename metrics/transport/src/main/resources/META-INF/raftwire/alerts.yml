@@ -276,6 +276,14 @@ groups:
           summary: "The replicated time on {{ $labels.instance }} is {{ $value | humanizeDuration }} ahead of the clocks"
           description: "Most clocks were ahead, or are slow now. Once they are right, run raftwire-admin reset-time; see core/docs/runbooks-node.md#wrong-clocks."
           runbook: "core/docs/alerts.md#raftwiretimeahead"
+      - alert: RaftwireStateDiverged
+        expr: raftwire_node_state_agreed_position and raftwire_node_state_diverged > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "The state of {{ $labels.instance }} has diverged from that of other members after position {{ printf \"%.0f\" $value }}"
+          description: "If a majority agrees on another state, this member serves nothing. Otherwise all members serve, with different results. raftwire-admin status names the members and the groups."
+          runbook: "core/docs/alerts.md#raftwirestatediverged"
       - alert: RaftwireSnapshotOverdue
         expr: raftwire_node_snapshot_age_seconds > 3600 and ignoring (event) increase(raftwire_node_events_total{event="snapshot_failed"}[1h]) > 0
         labels:

@@ -5,7 +5,6 @@ package io.raftwire.group;
 import com.google.protobuf.ByteString;
 import io.raftwire.CheckReturnValue;
 import io.raftwire.InternalApi;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -15,39 +14,12 @@ import reactor.core.publisher.FluxSink;
 
 /**
  * An application's request to a group, from a client or forwarded by a host. It is not part of
- * etcd's protocol. The transport carries the fields, and the {@link GroupService} validates them.
- *
- * @param kind what is requested
- * @param group the group's id; 0 in a single node's cluster, and for a {@code PING}
- * @param body the encoded command or query, the {@link #position} of a {@code FEED}, or else empty
- * @param consistency that of a {@code QUERY}: "linearizable", which may be empty; "positioned",
- *     which also returns the state's position; "lease"; "stale"; or one with a max age, such as
- *     "stale-500ms"
- * @param minIndex an index that the state of a stale {@code QUERY} must include, or 0
- * @param requestId the idempotency key of a {@code COMMAND}, or empty
- * @param session null unless the sender numbers its commands
- * @param cluster the id of the cluster that the sender expects at this address, or 0 for any
- * @param retried whether the sender tries again by itself, so that the receiver must not wait for a
- *     leader
- * @param trace the headers that continue a trace, such as {@code traceparent}
- * @param applicationVersion the lowest one that understands the body, according to the sender's
- *     codec; or 0
+ * etcd's protocol. The transport carries it, and the {@link GroupService} validates it.
  */
-public record GroupRequest(
-    Kind kind,
-    long group,
-    ByteString body,
-    String consistency,
-    long minIndex,
-    String requestId,
-    @Nullable Session session,
-    long cluster,
-    boolean retried,
-    Map<String, String> trace,
-    int applicationVersion) {
+public sealed interface GroupRequest {
 
   /** What a request asks for. */
-  public enum Kind {
+  enum Kind {
     /** Whether the process can serve, and the client URLs of its cluster. */
     PING,
     /** The leader of a group and a committed index, and the client URLs of the cluster. */
@@ -99,7 +71,7 @@ public record GroupRequest(
    * @param issuedAt an index that was committed before the command was first sent
    * @param after the sequence number of a command that must have been applied before, or 0
    */
-  public record Session(long id, long sequence, long floor, long issuedAt, long after) {
+  record Session(long id, long sequence, long floor, long issuedAt, long after) {
 
     /** The bound on {@code sequence - floor}, and so on the outcomes that a group stores. */
     public static final int WINDOW = 1 << 16;
@@ -130,96 +102,118 @@ public record GroupRequest(
     }
   }
 
-  /** Returns a request without options. */
-  public static GroupRequest of(Kind kind, long group, ByteString body) {
-    return new GroupRequest(kind, group, body, "", 0, "", null, 0, false, Map.of(), 0);
+  /**
+   * What all requests have.
+   *
+   * @param group the group's id; 0 in a single node's cluster, and for a {@link Ping}
+   * @param cluster the id of the cluster that the sender expects at this address, or 0 for any
+   * @param retried whether the sender tries again by itself, so that the receiver must not wait for
+   *     a leader
+   * @param trace the headers that continue a trace, such as {@code traceparent}
+   */
+  record Head(long group, long cluster, boolean retried, Map<String, String> trace) {
+
+    /** Returns a head without options. */
+    public static Head of(long group) {
+      return new Head(group, 0, false, Map.of());
+    }
+  }
+
+  /** A request with a command or a query of the application. */
+  sealed interface Encoded extends GroupRequest {
+
+    /** Returns the encoded command or query. */
+    ByteString body();
+
+    /** Returns the lowest version that understands the body, by the sender's codec; or 0. */
+    int applicationVersion();
+  }
+
+  /** See {@link Kind#PING}. */
+  record Ping(Head head) implements GroupRequest {}
+
+  /** See {@link Kind#LOCATE}. */
+  record Locate(Head head) implements GroupRequest {}
+
+  /**
+   * See {@link Kind#COMMAND}.
+   *
+   * @param requestId the idempotency key, or empty
+   * @param session null unless the sender numbers its commands
+   */
+  record Command(
+      Head head,
+      ByteString body,
+      int applicationVersion,
+      String requestId,
+      @Nullable Session session)
+      implements Encoded {
+
+    /** Returns a copy with a session. */
+    @CheckReturnValue
+    public Command withSession(Session next) {
+      return new Command(head, body, applicationVersion, requestId, next);
+    }
+
+    /** Returns a copy with another request id. */
+    @CheckReturnValue
+    public Command withRequestId(String next) {
+      return new Command(head, body, applicationVersion, next, session);
+    }
   }
 
   /**
-   * Returns the first position that a {@code FEED} needs, or 0 if it starts with the next command.
-   * Its body is that number in eight bytes, big-endian.
+   * See {@link Kind#QUERY}.
+   *
+   * @param minIndex an index that the state must include if the query is stale, or 0
    */
-  public long position() {
-    return body.asReadOnlyByteBuffer().getLong();
+  record Query(
+      Head head,
+      ByteString body,
+      int applicationVersion,
+      QueryConsistency consistency,
+      long minIndex)
+      implements Encoded {
+
+    /** Returns a copy with another min index. */
+    @CheckReturnValue
+    public Query withMinIndex(long next) {
+      return new Query(head, body, applicationVersion, consistency, next);
+    }
   }
 
-  /** Returns a copy of a {@code FEED} with another {@link #position}. */
-  @CheckReturnValue
-  public GroupRequest withPosition(long next) {
-    return withBody(ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(next).array()));
+  /** See {@link Kind#WATCH}. */
+  record Watch(Head head, ByteString body, int applicationVersion) implements Encoded {}
+
+  /** See {@link Kind#CLOSE}. Only the id of the session matters. */
+  record Close(Head head, Session session) implements GroupRequest {}
+
+  /**
+   * See {@link Kind#FEED}.
+   *
+   * @param position the first one that the feed needs, or 0 if it starts with the next command
+   */
+  record Feed(Head head, long position) implements GroupRequest {}
+
+  /** Returns what all requests have. */
+  Head head();
+
+  /** Returns the group's id. */
+  default long group() {
+    return head().group();
   }
 
-  /** Returns whether this is a stale {@code QUERY}, with or without a max age. */
-  public boolean isStale() {
-    return kind == Kind.QUERY && consistency.startsWith("stale");
-  }
-
-  /** Returns a copy with another body. */
-  @CheckReturnValue
-  public GroupRequest withBody(ByteString next) {
-    return new GroupRequest(
-        kind,
-        group,
-        next,
-        consistency,
-        minIndex,
-        requestId,
-        session,
-        cluster,
-        retried,
-        trace,
-        applicationVersion);
-  }
-
-  /** Returns a copy with another min index. */
-  @CheckReturnValue
-  public GroupRequest withMinIndex(long next) {
-    return new GroupRequest(
-        kind,
-        group,
-        body,
-        consistency,
-        next,
-        requestId,
-        session,
-        cluster,
-        retried,
-        trace,
-        applicationVersion);
-  }
-
-  /** Returns a copy with a session. */
-  @CheckReturnValue
-  public GroupRequest withSession(Session next) {
-    return new GroupRequest(
-        kind,
-        group,
-        body,
-        consistency,
-        minIndex,
-        requestId,
-        next,
-        cluster,
-        retried,
-        trace,
-        applicationVersion);
-  }
-
-  /** Returns a copy with another request id. */
-  @CheckReturnValue
-  public GroupRequest withRequestId(String next) {
-    return new GroupRequest(
-        kind,
-        group,
-        body,
-        consistency,
-        minIndex,
-        next,
-        session,
-        cluster,
-        retried,
-        trace,
-        applicationVersion);
+  /** Returns the constant for this type of request. */
+  default Kind kind() {
+    return switch (this) {
+      case Command _ -> Kind.COMMAND;
+      case Query _ -> Kind.QUERY;
+      case Feed _ -> Kind.FEED;
+      case Watch _ -> Kind.WATCH;
+      case Ping _ -> Kind.PING;
+      case Locate _ -> Kind.LOCATE;
+      case Close _ -> Kind.CLOSE;
+    };
   }
 
   /**
@@ -228,35 +222,27 @@ public record GroupRequest(
    * @hidden
    */
   @InternalApi
-  public GroupRequest asAttempt(long expectedCluster) {
-    return new GroupRequest(
-        kind,
-        group,
-        body,
-        consistency,
-        minIndex,
-        requestId,
-        session,
-        expectedCluster,
-        true,
-        trace,
-        applicationVersion);
+  default GroupRequest asAttempt(long expectedCluster) {
+    return withHead(new Head(group(), expectedCluster, true, head().trace()));
   }
 
   /** Returns a copy with other trace headers. */
   @CheckReturnValue
-  public GroupRequest withTrace(Map<String, String> headers) {
-    return new GroupRequest(
-        kind,
-        group,
-        body,
-        consistency,
-        minIndex,
-        requestId,
-        session,
-        cluster,
-        retried,
-        headers,
-        applicationVersion);
+  default GroupRequest withTrace(Map<String, String> headers) {
+    return withHead(new Head(group(), head().cluster(), head().retried(), headers));
+  }
+
+  private GroupRequest withHead(Head next) {
+    return switch (this) {
+      case Command(_, var body, int version, String id, var session) ->
+          new Command(next, body, version, id, session);
+      case Query(_, var body, int version, var consistency, long minIndex) ->
+          new Query(next, body, version, consistency, minIndex);
+      case Feed(_, long position) -> new Feed(next, position);
+      case Watch(_, var body, int version) -> new Watch(next, body, version);
+      case Ping _ -> new Ping(next);
+      case Locate _ -> new Locate(next);
+      case Close(_, var session) -> new Close(next, session);
+    };
   }
 }

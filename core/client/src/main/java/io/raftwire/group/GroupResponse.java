@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param status whether the request has succeeded, or why not
  * @param indeterminate whether a command that has failed may have taken effect, or still may
  * @param body the encoded result, or null if that is null; for a failure, its message in UTF-8
- * @param index an index that the group has committed, or 0. That of a command's result is at least
- *     the command's own. A watch's values have none.
- * @param leader the id of the process that leads the group, or 0. A watch's values have none.
+ * @param index an index that the group has committed, or 0. It covers the state that a result, a
+ *     rejection, a value or a page shows.
+ * @param leader the id of the process that leads the group, or 0
  * @param cluster the responder's cluster; only for a {@code PING} or a {@code LOCATE} of a client
  * @param position the last one that a feed's page or a positioned query covers; the one that is
  *     gone, if the status is {@code COMPACTED}, or may be gone, if it is {@code NO_LEADER}; and

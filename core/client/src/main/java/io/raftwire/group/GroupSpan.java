@@ -22,7 +22,7 @@ public interface GroupSpan {
   /** Leaves a request untraced. It keeps its headers, so the next process continues the trace. */
   GroupSpan NONE = new GroupSpan() {};
 
-  /** Returns the headers that replace the request's {@link GroupRequest#trace}. */
+  /** Returns the headers that replace the request's {@link GroupRequest.Head#trace}. */
   default Map<String, String> headers() {
     return Map.of();
   }
@@ -58,7 +58,7 @@ public interface GroupSpan {
         Flux.deferContextual(
             context -> {
               GroupSpan span =
-                  request.kind() == GroupRequest.Kind.PING
+                  request instanceof GroupRequest.Ping
                       ? NONE
                       : recorder.span(channel, direction, request, context);
               return NONE.equals(span) ? service.exchange(request) : span.run(service, request);

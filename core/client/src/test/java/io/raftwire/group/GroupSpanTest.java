@@ -68,7 +68,7 @@ class GroupSpanTest implements ClientRecorder {
         request ->
             Flux.deferContextual(
                 context -> {
-                  parents.add(request.trace().get("traceparent"));
+                  parents.add(request.head().trace().get("traceparent"));
                   parents.add(context.get("span"));
                   return Flux.empty();
                 });
@@ -79,9 +79,12 @@ class GroupSpanTest implements ClientRecorder {
   }
 
   private Flux<GroupResponse> exchange(Kind kind, GroupService service) {
+    var head = new GroupRequest.Head(0, 0, false, Map.of("traceparent", "caller"));
     return GroupSpan.around(this, PeerChannel.CLIENT, Direction.SEND, service)
         .exchange(
-            GroupRequest.of(kind, 0, ByteString.EMPTY).withTrace(Map.of("traceparent", "caller")));
+            kind == GroupRequest.Kind.PING
+                ? new GroupRequest.Ping(head)
+                : new GroupRequest.Watch(head, ByteString.EMPTY, 0));
   }
 
   @Override

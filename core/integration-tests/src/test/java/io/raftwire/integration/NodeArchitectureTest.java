@@ -34,7 +34,7 @@ class NodeArchitectureTest {
           ".session .peers",
           ".membership .time",
           ".apply .foreign",
-          ".proposal .startup .log",
+          ".proposal .startup .log .compare",
           ".leadership .snapshot .read",
           ".loop",
           ".control",

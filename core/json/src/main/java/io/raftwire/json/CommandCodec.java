@@ -6,9 +6,6 @@ import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.Codec;
 import java.io.IOException;
 import java.lang.reflect.Type;
-import java.util.Set;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.util.JsonGeneratorDelegate;
 
 /** The codec of {@link Json#command(Type, int)}. */
 final class CommandCodec<T> implements Codec<T> {
@@ -23,24 +20,7 @@ final class CommandCodec<T> implements Codec<T> {
 
   @Override
   public ByteString encode(T command) throws IOException {
-    CanonicalJson json = new CanonicalJson();
-    try (JsonGenerator generator =
-        new JsonGeneratorDelegate(mapping.writer.createGenerator(json), false) {
-          @Override
-          public JsonGenerator writeStartArray(Object array, int size) {
-            super.writeStartArray(array, size);
-            if (array instanceof Set) {
-              flush();
-              json.markSet();
-            }
-            return this;
-          }
-        }) {
-      mapping.writer.writeValue(generator, command);
-    } catch (RuntimeException e) {
-      throw new IOException(e.getMessage(), e);
-    }
-    return ByteString.copyFrom(json.sorted());
+    return CanonicalJson.of(mapping, command);
   }
 
   @Override

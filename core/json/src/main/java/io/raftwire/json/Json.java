@@ -14,8 +14,10 @@ import java.lang.reflect.Type;
  * the classes' packages to {@code io.raftwire.json} and {@code tools.jackson.databind}.
  *
  * <p>They call no setter for a field, so validate a command in its constructor or in the state
- * machine. A sealed interface needs {@code @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)}.
- * {@code core/docs/json.md#changing-a-class} says how a class may change between releases.
+ * machine. A sealed interface needs {@code @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)}. In a
+ * command or a state, an unknown property, subtype or constant fails despite {@code ignoreUnknown},
+ * {@code @JsonIncludeProperties}, {@code defaultImpl} and {@code @JsonFormat}. {@code
+ * core/docs/json.md#changing-a-class} says how a class may change between releases.
  */
 public final class Json {
 
@@ -158,6 +160,11 @@ public final class Json {
    *
    * <p>A {@code HashMap} or a {@code HashSet} may iterate in another order after a restore. If
    * {@code apply} iterates over a map or a set, use a linked or a sorted one.
+   *
+   * <p>Its {@linkplain Codec#digest digest} covers what is stored. It ignores the order of fields,
+   * maps and sets, how a number is spelled, and whether a field without {@code @Since} is null,
+   * zero or empty. A release that removes a field has another scheme, and so is not compared with
+   * earlier ones. A state whose classes use {@code @JsonIdentityInfo} has no digest.
    *
    * @param type a class, or a parameterized type without type variables
    * @throws io.raftwire.RaftwireException if JSON cannot restore the declared type of a field

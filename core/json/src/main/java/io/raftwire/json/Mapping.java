@@ -4,13 +4,18 @@ package io.raftwire.json;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,6 +35,8 @@ import tools.jackson.core.TokenStreamFactory;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DatabindContext;
+import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
@@ -44,16 +51,27 @@ import tools.jackson.databind.cfg.ConstructorDetector;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.deser.BeanDeserializerBuilder;
 import tools.jackson.databind.deser.DeserializationProblemHandler;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.exc.InvalidNullException;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedField;
+import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.AnnotatedMethod;
 import tools.jackson.databind.introspect.AnnotatedParameter;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.introspect.VisibilityChecker;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.jsontype.NamedType;
+import tools.jackson.databind.jsontype.PolymorphicTypeValidator;
+import tools.jackson.databind.jsontype.TypeIdResolver;
+import tools.jackson.databind.jsontype.TypeResolverBuilder;
+import tools.jackson.databind.jsontype.TypeResolverProvider;
+import tools.jackson.databind.jsontype.impl.StdTypeResolverBuilder;
+import tools.jackson.databind.jsontype.impl.TypeIdResolverBase;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.ValueSerializerModifier;
@@ -121,7 +139,7 @@ final class Mapping<T> {
       module.setDeserializerModifier(new Guards());
       Numbers.addTo(module);
     }
-    return JsonMapper.builder(factory)
+    return (use == Use.RESULT ? JsonMapper.builder(factory) : new StrictBuilder(factory))
         .annotationIntrospector(new Annotations())
         .findAndAddModules()
         .addModule(module)
@@ -175,6 +193,9 @@ final class Mapping<T> {
           e.getTargetType() == null ? "" : " of type " + e.getTargetType().getSimpleName();
       throw new IOException(
           e.getPropertyName() + ": missing or null (expected: a value" + expected + ")", e);
+    } catch (UnrecognizedPropertyException e) {
+      String remedy = "; if no release uses it any more, add @JsonIgnoreProperties(\"%s\")";
+      throw new IOException(e.getMessage() + remedy.formatted(e.getPropertyName()), e);
     } catch (RuntimeException e) {
       throw new IOException(e.getMessage(), e);
     }
@@ -210,6 +231,95 @@ final class Mapping<T> {
     }
   }
 
+  /** Jackson lets only a subclass set the provider. */
+  private static final class StrictBuilder extends JsonMapper.Builder {
+    StrictBuilder(JsonFactory factory) {
+      super(factory);
+      typeResolverProvider(new Subtypes());
+      addModule(new SimpleModule("unlisted").setDeserializerModifier(new UnlistedProperties()));
+    }
+  }
+
+  /** Treats a property that {@code @JsonIncludeProperties} does not list as an unknown one. */
+  private static final class UnlistedProperties extends ValueDeserializerModifier {
+    @Override
+    public BeanDeserializerBuilder updateBuilder(
+        DeserializationConfig config,
+        BeanDescription.Supplier bean,
+        BeanDeserializerBuilder built) {
+      return new BeanDeserializerBuilder(built) {
+        {
+          _includableProps = null; // The builder has only the listed properties by now.
+        }
+      };
+    }
+  }
+
+  /** Keeps a {@code defaultImpl} for a missing type id, but not for an unknown one. */
+  private static final class Subtypes extends TypeResolverProvider {
+    @Override
+    protected @Nullable TypeResolverBuilder<?> _findTypeResolver(
+        MapperConfig<?> config, Annotated annotated, JavaType base) {
+      TypeResolverBuilder<?> found = super._findTypeResolver(config, annotated, base);
+      if (found == null
+          || found.getDefaultImpl() == null
+          || found.getClass() != StdTypeResolverBuilder.class) {
+        return found;
+      }
+      return new StdTypeResolverBuilder((StdTypeResolverBuilder) found, found.getDefaultImpl()) {
+        @Override
+        protected TypeIdResolver idResolver(
+            DatabindContext context,
+            JavaType type,
+            PolymorphicTypeValidator validator,
+            Collection<NamedType> subtypes,
+            boolean writes,
+            boolean reads) {
+          TypeIdResolver ids = super.idResolver(context, type, validator, subtypes, writes, reads);
+          return writes ? ids : new KnownIds(ids, type, _defaultImpl);
+        }
+      };
+    }
+  }
+
+  private static final class KnownIds extends TypeIdResolverBase {
+    private final TypeIdResolver ids;
+    private final Class<?> defaultType;
+
+    KnownIds(TypeIdResolver ids, JavaType base, Class<?> defaultType) {
+      super(base);
+      this.ids = ids;
+      this.defaultType = defaultType;
+    }
+
+    @Override
+    public @Nullable JavaType typeFromId(DatabindContext context, String id) {
+      JavaType type = ids.typeFromId(context, id);
+      // The default type need not be among the subtypes, but is written with its id.
+      if (type == null && !id.equals(idFromValueAndType(context, null, defaultType))) {
+        throw Guards.invalid(
+            "type id", id, "that of a subtype; name a removed one in @JsonSubTypes");
+      }
+      return type;
+    }
+
+    @Override
+    public String idFromValue(DatabindContext context, Object value) {
+      return ids.idFromValue(context, value);
+    }
+
+    @Override
+    public String idFromValueAndType(
+        DatabindContext context, @Nullable Object value, Class<?> type) {
+      return ids.idFromValueAndType(context, value, type);
+    }
+
+    @Override
+    public JsonTypeInfo.Id getMechanism() {
+      return ids.getMechanism();
+    }
+  }
+
   private static final class FieldsAndCreators extends VisibilityChecker {
     FieldsAndCreators() {
       super(
@@ -236,6 +346,37 @@ final class Mapping<T> {
   }
 
   private final class Annotations extends JacksonAnnotationIntrospector {
+
+    // With one of the next three annotations, a member would drop what a later release has added.
+    @Override
+    public JsonIgnoreProperties.Value findPropertyIgnoralByName(
+        MapperConfig<?> config, Annotated annotated) {
+      JsonIgnoreProperties.Value declared = super.findPropertyIgnoralByName(config, annotated);
+      return isStrict(config) ? declared.withoutIgnoreUnknown() : declared;
+    }
+
+    // UnlistedProperties handles the annotation of a class.
+    @Override
+    public JsonIncludeProperties.Value findPropertyInclusionByName(
+        MapperConfig<?> config, Annotated annotated) {
+      return isStrict(config) && annotated instanceof AnnotatedMember
+          ? JsonIncludeProperties.Value.all()
+          : super.findPropertyInclusionByName(config, annotated);
+    }
+
+    @Override
+    public JsonFormat.@Nullable Value findFormat(MapperConfig<?> config, Annotated annotated) {
+      JsonFormat.Value declared = super.findFormat(config, annotated);
+      return declared == null || !isStrict(config)
+          ? declared
+          : declared
+              .withoutFeature(JsonFormat.Feature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
+              .withoutFeature(JsonFormat.Feature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE);
+    }
+
+    private boolean isStrict(MapperConfig<?> config) {
+      return use != Use.RESULT && config instanceof DeserializationConfig;
+    }
 
     // A renamed field keeps its stored name, or members of the older release would stop at it.
     @Override
@@ -284,7 +425,8 @@ final class Mapping<T> {
             property != null && property.hasField()
                 ? StoredField.find(bean.getBeanClass(), property.getField().getName())
                 : null;
-        if (stored != null && use != Use.RESULT && !writer.isUnwrapping() && !writer.isRequired()) {
+        boolean mayOmit = use == Use.STATE || (use == Use.COMMAND && !writer.isRequired());
+        if (stored != null && mayOmit && !writer.isUnwrapping()) {
           writers.add(new UnlessUnused(writer, writer.getFullName(), stored));
         } else if (property == null
             || property.couldDeserialize()
@@ -312,8 +454,12 @@ final class Mapping<T> {
     @Override
     public void serializeAsProperty(Object bean, JsonGenerator out, SerializationContext context)
         throws Exception {
-      if (!stored.isUnused(bean, use == Use.COMMAND)) {
+      if (isRequired() || !stored.isUnused(bean, use == Use.COMMAND)) {
         super.serializeAsProperty(bean, out, context);
+        // A field with @Since is omitted if it has its default, from which an empty value differs.
+        if (stored.since == 0 && out instanceof CanonicalJson.Marker marker) {
+          marker.endField();
+        }
       }
     }
   }

@@ -5,6 +5,7 @@ package io.raftwire.json;
 import com.google.protobuf.ByteString;
 import io.raftwire.RaftwireException;
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.StateDigest;
 import java.io.IOException;
 import java.lang.reflect.Array;
 import java.lang.reflect.Type;
@@ -64,10 +65,12 @@ final class StateCodec<T> implements Codec<T> {
   private record Seen(IdentityHashMap<Object, Object> copies, SharedObjects shared) {}
 
   private final Mapping<T> json;
+  private final Optional<Long> scheme;
 
   StateCodec(Type type) {
     json = new Mapping<>(type, Mapping.Use.STATE);
     checkType("state", json.type, new HashSet<>());
+    scheme = DigestScheme.of(json);
   }
 
   @Override
@@ -85,6 +88,15 @@ final class StateCodec<T> implements Codec<T> {
   @Override
   public T decode(ByteString bytes) throws IOException {
     return json.read(bytes);
+  }
+
+  @Override
+  public Optional<StateDigest> digest(T state) throws IOException {
+    if (scheme.isEmpty()) {
+      return Optional.empty();
+    }
+    long hash = StateDigest.of(CanonicalJson.acrossReleases(json, state)).hash();
+    return Optional.of(new StateDigest(scheme.get(), hash));
   }
 
   /** Checks the declared types, since an initial state has no values of most of them. */

@@ -107,17 +107,20 @@ public final class RawNode {
    */
   @InternalApi
   public void bootstrapWith(List<Entry> changes) {
-    if (core.log().lastIndex() != 0) {
+    long start = core.log().lastIndex();
+    // A snapshot without members only says where the log begins.
+    if (start >= core.log().firstIndex()
+        || (start != 0 && status().members().getVotersCount() > 0)) {
       throw new IllegalStateException(
-          "last index: " + Long.toUnsignedString(core.log().lastIndex()) + " (expected: 0)");
+          "last index: " + Long.toUnsignedString(start) + " (expected: 0)");
     }
     List<Entry> entries = new ArrayList<>();
     for (Entry change : changes) {
-      entries.add(change.toBuilder().setTerm(1).setIndex(entries.size() + 1).build());
+      entries.add(change.toBuilder().setTerm(1).setIndex(start + entries.size() + 1).build());
     }
     core.becomeFollower(1, 0);
     core.log().append(entries);
-    core.log().commitTo(entries.size());
+    core.log().commitTo(start + entries.size());
   }
 
   /** Advances the logical clock by one tick, the unit of all timeouts. */

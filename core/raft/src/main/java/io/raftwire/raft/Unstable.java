@@ -26,7 +26,7 @@ final class Unstable {
 
   // entries.get(i) has index offset + i. The storage may have others at these indexes, which they
   // replace.
-  private final ArrayList<Entry> entries = new ArrayList<>();
+  private final ArrayList<Entry> entries = new ArrayList<>(0);
   private long offset;
 
   // Entries before this index are being written. At least offset.

@@ -66,7 +66,10 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
   private final @Nullable Consumer<String> trace;
 
   private record Machines<C, R extends @Nullable Object, S>(
-      Supplier<S> supplier, Codec<C> commands, Codec<R> results) {}
+      Supplier<S> supplier,
+      @Nullable Supplier<? extends S> next,
+      Codec<C> commands,
+      Codec<R> results) {}
 
   private Simulation(
       @Nullable Machines<C, R, S> machines,
@@ -98,6 +101,7 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
     Machines<C, R, S> machines =
         new Machines<>(
             Objects.requireNonNull(stateMachines, "stateMachines"),
+            null,
             Objects.requireNonNull(commands, "commands"),
             Objects.requireNonNull(results, "results"));
     return new Simulation<>(machines, null, null, null, false, 1, null);
@@ -160,6 +164,26 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
   public Simulation<C, R, S> withState(Function<S, Object> state) {
     Objects.requireNonNull(state, "state");
     return new Simulation<>(machines, commands, state, scenario, mayReadClock, threads, trace);
+  }
+
+  /**
+   * Returns a copy in which the members are upgraded one by one during the faults. A run fails if
+   * the next release applies or replays a command differently, unless a higher {@link
+   * StateMachine#rulesVersion} is in force.
+   *
+   * @param nextRelease returns a new state machine for each start after the upgrade. Its class must
+   *     extend {@code S}, so give the releases a common supertype.
+   * @throws IllegalStateException if this is a built-in simulation
+   */
+  @CheckReturnValue
+  public Simulation<C, R, S> withUpgrade(Supplier<? extends S> nextRelease) {
+    Objects.requireNonNull(nextRelease, "nextRelease");
+    if (machines == null) {
+      throw new IllegalStateException("simulation: built in (expected: one from Simulation.of)");
+    }
+    Machines<C, R, S> both =
+        new Machines<>(machines.supplier(), nextRelease, machines.commands(), machines.results());
+    return new Simulation<>(both, commands, state, scenario, mayReadClock, threads, trace);
   }
 
   /**
@@ -227,6 +251,7 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
     Application<C, R, S> application =
         new Application<>(
             machines.supplier(),
+            machines.next(),
             machines.commands(),
             machines.results(),
             commands,

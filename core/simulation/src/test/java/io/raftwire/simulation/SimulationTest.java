@@ -148,6 +148,35 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("long")
+  void anUpgradeMustChangeItsRulesWithAVersion() {
+    assertThat(simulation(Sum::new).withUpgrade(() -> new SumWithFee(0)).run(1, 4).violations())
+        .anyMatch(
+            violation -> violation.message().contains("changes a rule without a rulesVersion"));
+
+    simulation(Sum::new).withUpgrade(() -> new SumWithFee(1)).run(1, 8).assertNoViolations();
+  }
+
+  /** Charges a fee from a version of the rules on. */
+  private static final class SumWithFee extends Sum {
+    private final int since;
+
+    SumWithFee(int since) {
+      this.since = since;
+    }
+
+    @Override
+    public int rulesVersion() {
+      return since;
+    }
+
+    @Override
+    public Long apply(Long amount, Context context) {
+      return super.apply(context.rulesVersion() >= since ? amount - 1 : amount, context);
+    }
+  }
+
+  @Test
   void aMissingSettingIsNamed() {
     assertThatThrownBy(() -> Simulation.of(Sum::new, Codec.LONG, Codec.LONG).run(1, 1))
         .hasMessage("commands: not set (expected: a function)");

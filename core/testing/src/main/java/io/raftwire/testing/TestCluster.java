@@ -14,6 +14,7 @@ import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;
+import io.raftwire.raft.node.StateComparison;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.spi.Environment;
 import java.io.IOException;
@@ -72,6 +73,7 @@ public final class TestCluster<C, R extends @Nullable Object, S extends StateMac
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final Supplier<S> newStateMachine;
+  private final Map<Integer, Supplier<? extends S>> releases = new HashMap<>();
   private final Codec<C> commands;
   private final Codec<R> results;
   private final Path root;
@@ -166,6 +168,39 @@ public final class TestCluster<C, R extends @Nullable Object, S extends StateMac
   }
 
   /**
+   * Restarts a member with another release of the state machine, which its later starts keep. Like
+   * a rolling upgrade, it then waits until the member is ready. A call with the former release is a
+   * rollback. To change the codecs or the application version too, use {@link #configure}.
+   *
+   * @param stateMachines returns a new state machine for each start. Its class must extend {@code
+   *     S}, so give the releases a common supertype.
+   * @throws IllegalStateException if the member's state differs from the majority's
+   * @throws RaftwireException if the member stops, for example because it lacks the rules in force
+   */
+  public void upgrade(int id, Supplier<? extends S> stateMachines) {
+    releases.put(id, Objects.requireNonNull(stateMachines, "stateMachines"));
+    restart(id);
+    // After a rollback, a member still differs until it has been compared again.
+    NodeStatus status =
+        Mono.fromSupplier(node(id)::status)
+            .filter(
+                now -> now.ready() || (differs(now) && now.comparison().comparedAt().isPresent()))
+            .repeatWhenEmpty(attempts -> attempts.delayElements(Duration.ofMillis(5)))
+            .or(node(id).onTermination().then(Mono.empty()))
+            .blockOptional(TIMEOUT)
+            .orElseThrow();
+    if (differs(status)) {
+      throw new IllegalStateException(
+          "the state of member %d differs from the majority's (expected: a release that changes its rules only with a rulesVersion)"
+              .formatted(id));
+    }
+  }
+
+  private static boolean differs(NodeStatus status) {
+    return status.comparison().outcome() == StateComparison.Outcome.DIFFERS;
+  }
+
+  /**
    * Stops a member if it runs, and returns its next node without starting it. Unless the member is
    * an initial one, it joins through the other members.
    *
@@ -179,7 +214,7 @@ public final class TestCluster<C, R extends @Nullable Object, S extends StateMac
     if (nodes.containsKey(id)) {
       stop(id);
     }
-    S stateMachine = newStateMachine.get();
+    S stateMachine = releases.getOrDefault(id, newStateMachine).get();
     RaftNodeBuilder<C, R, S> builder =
         RaftNode.builder(MemberId.of(id), stateMachine, commands, results)
             .directory(directory(id))

@@ -16,8 +16,8 @@ import reactor.core.publisher.Sinks;
  */
 public final class SharedOutcome<T> {
 
-  // Guarded by this.
-  private final Set<Sinks.Empty<Void>> waiting = new LinkedHashSet<>();
+  // Guarded by this. Most outcomes have no subscriber, and a host has several for each replica.
+  private @Nullable Set<Sinks.Empty<Void>> waiting;
   private @Nullable Mono<T> outcome;
 
   /** Creates an outcome that is not known yet. */
@@ -33,12 +33,17 @@ public final class SharedOutcome<T> {
       return outcome;
     }
     Sinks.Empty<Void> own = Sinks.unsafe().empty();
+    if (waiting == null) {
+      waiting = LinkedHashSet.newLinkedHashSet(1);
+    }
     waiting.add(own);
     return own.asMono().doOnCancel(() -> leave(own)).then(Mono.defer(this::join));
   }
 
   private synchronized void leave(Sinks.Empty<Void> own) {
-    waiting.remove(own);
+    if (waiting != null) {
+      waiting.remove(own);
+    }
   }
 
   /**
@@ -49,8 +54,8 @@ public final class SharedOutcome<T> {
     List<Sinks.Empty<Void>> present;
     synchronized (this) {
       outcome = outcome == null ? last : outcome;
-      present = List.copyOf(waiting);
-      waiting.clear();
+      present = waiting == null ? List.of() : List.copyOf(waiting);
+      waiting = null;
     }
     present.forEach(Sinks.Empty::tryEmitEmpty);
   }

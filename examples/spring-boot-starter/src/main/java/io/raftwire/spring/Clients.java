@@ -33,13 +33,15 @@ final class Clients implements DisposableBean {
 
   private final ConfigurableListableBeanFactory beans;
   private final RaftwireProperties.Client properties;
+  private final StopSignal stop;
   private final PeerUrls urls;
   private final @Nullable Credential credential;
   private final MicrometerRecorder recorder;
   private final ClientTracer tracer;
   private final Map<String, RaftClient<?, ?, ?, ?>> clients = new ConcurrentHashMap<>();
 
-  Clients(ConfigurableListableBeanFactory beans, RaftwireProperties all) {
+  Clients(ConfigurableListableBeanFactory beans, RaftwireProperties all, StopSignal stop) {
+    this.stop = stop;
     this.beans = beans;
     properties = all.client();
     urls = required("client.urls", properties.urls(), Settings::urls, "http://127.0.0.1:6081");
@@ -79,7 +81,7 @@ final class Clients implements DisposableBean {
       connector.tls(credential.tls());
     }
     customizers(beans).forEach(customizer -> customizer.connector(connector));
-    return builder(codecs).connector(connector.build()).build();
+    return builder(codecs).connector(connector.build()).streamsUntil(stop.onStop()).build();
   }
 
   private RaftClient.Builder<?, ?, ?, ?> builder(Codecs<?, ?, ?, ?> codecs) {

@@ -6,9 +6,11 @@ import com.google.protobuf.ByteString;
 import io.raftwire.RaftwireException;
 import io.raftwire.json.Json;
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.StateDigest;
 import io.raftwire.raft.node.SimpleStateMachine;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,7 +19,7 @@ import org.springframework.core.ResolvableType;
 /**
  * A state machine whose whole state is one mutable object, which its snapshots store with {@link
  * Json#state(Class)}. It needs neither snapshot code nor a codec, and also works outside an
- * application context.
+ * application context. The members {@linkplain #stateDigest compare their states}.
  *
  * <p><b>A state that JSON would not restore as it is never replaces the log.</b> The constructor
  * checks the state's declared types and its initial value. Each snapshot is decoded and compared
@@ -104,6 +106,11 @@ public abstract class JsonStateMachine<C, R extends @Nullable Object, T>
     @Override
     public T decode(ByteString bytes) throws IOException {
       return Objects.requireNonNull(target).decode(bytes);
+    }
+
+    @Override
+    public Optional<StateDigest> digest(T state) throws IOException {
+      return Objects.requireNonNull(target).digest(state);
     }
   }
 }

@@ -3,8 +3,6 @@
 package io.raftwire.spring;
 
 import io.raftwire.raft.client.RaftGroup;
-import io.raftwire.raft.client.RequestException;
-import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import java.lang.reflect.InvocationHandler;
@@ -19,11 +17,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.context.SmartLifecycle;
 import org.springframework.util.ReflectionUtils;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 
 /**
  * Makes the {@link RaftNode} or {@link RaftHost} bean a proxy that follows the application's
@@ -32,16 +28,18 @@ import reactor.core.publisher.Sinks;
  * <p>A node or host starts only once. So each further start builds a new one, to which the injected
  * proxy then delegates.
  *
- * <p>A watch or a feed never completes, so the web server's graceful shutdown would wait for it.
- * This lifecycle has the highest phase, so it stops before the web server, and then fails them all.
+ * <p>Its watches and feeds fail at the {@link StopSignal}.
  */
-final class MemberProxy implements SmartLifecycle {
+final class MemberProxy {
 
+  private final StopSignal stop;
   private final AtomicInteger rebuilds = new AtomicInteger();
   private volatile Runnable rebuild = () -> {};
-  private volatile Sinks.Empty<Void> stopping = Sinks.empty();
   private volatile boolean used;
-  private volatile boolean running;
+
+  MemberProxy(StopSignal stop) {
+    this.stop = stop;
+  }
 
   /** Builds the first node or host, and returns the proxy. */
   @SuppressWarnings("unchecked") // The proxy implements the raw type of T.
@@ -56,7 +54,7 @@ final class MemberProxy implements SmartLifecycle {
     if (used) {
       rebuild.run();
       rebuilds.incrementAndGet();
-      stopping = Sinks.empty();
+      stop.reset();
     }
     used = true;
   }
@@ -90,7 +88,7 @@ final class MemberProxy implements SmartLifecycle {
   }
 
   private Flux<?> untilStopping(Object flux) {
-    return ((Flux<?>) flux).takeUntilOther(stopping.asMono());
+    return stop.guard((Flux<?>) flux);
   }
 
   /** Replaces the nodes and handles in what a host returns, so that their fluxes fail too. */
@@ -131,29 +129,5 @@ final class MemberProxy implements SmartLifecycle {
       }
       return handle;
     }
-  }
-
-  @Override
-  public void start() {
-    running = true;
-  }
-
-  @Override
-  public void stop() {
-    running = false;
-    String message = "the application is stopping; subscribe again, on any member";
-    var unused =
-        stopping.tryEmitError(new RequestException(Reason.NOT_RUNNING, false, message, null));
-  }
-
-  @Override
-  public boolean isRunning() {
-    return running;
-  }
-
-  /** Keeps the watches while Spring pauses a cached test context, as the member keeps running. */
-  @Override
-  public boolean isPauseable() {
-    return false;
   }
 }

@@ -97,7 +97,7 @@ import org.springframework.context.annotation.Import;
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @Conditional(RaftwireAutoConfiguration.OnStateMachine.class)
 @EnableConfigurationProperties(RaftwireProperties.class)
-@Import(SecretSanitizer.class)
+@Import({SecretSanitizer.class, StopSignal.class})
 public final class RaftwireAutoConfiguration {
 
   RaftwireAutoConfiguration() {}
@@ -175,8 +175,8 @@ public final class RaftwireAutoConfiguration {
   }
 
   @Bean
-  MemberProxy raftwireMemberProxy() {
-    return new MemberProxy();
+  MemberProxy raftwireMemberProxy(StopSignal stop) {
+    return new MemberProxy(stop);
   }
 
   @Bean

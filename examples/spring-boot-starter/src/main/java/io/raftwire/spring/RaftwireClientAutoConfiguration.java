@@ -28,20 +28,20 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
  * {@code getBean}. Injection points with equal type arguments share one client.
  *
  * <p>The client closes with the context, so it is still open during the web server's graceful
- * shutdown. If a response is one of its watches or feeds, complete that response on {@code
- * ContextClosedEvent}.
+ * shutdown. Its watches and feeds fail before that, since they would never complete.
  */
 @AutoConfiguration(after = RaftwireAutoConfiguration.class)
 @Conditional(RaftwireClientAutoConfiguration.OnUrls.class)
 @EnableConfigurationProperties(RaftwireProperties.class)
-@Import(SecretSanitizer.class)
+@Import({SecretSanitizer.class, StopSignal.class})
 public final class RaftwireClientAutoConfiguration {
 
   RaftwireClientAutoConfiguration() {}
 
   @Bean
-  Clients raftwireClients(ConfigurableListableBeanFactory beans, RaftwireProperties properties) {
-    return new Clients(beans, properties);
+  Clients raftwireClients(
+      ConfigurableListableBeanFactory beans, RaftwireProperties properties, StopSignal stop) {
+    return new Clients(beans, properties, stop);
   }
 
   @Bean

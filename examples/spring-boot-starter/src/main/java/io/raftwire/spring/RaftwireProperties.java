@@ -55,6 +55,8 @@ import org.springframework.util.unit.DataSize;
  *     a host at most the maximum heap.
  * @param feedRetention Time for which commands stay in the log for feeds, within the log's maximum
  *     size. By default it is 10 s.
+ * @param maxFeedSubscribers Number of requests that the controllers may serve with a FeedResponse
+ *     at a time. By default it is one per MB of the maximum heap.
  * @param groups Number of groups, with ids from 0, that the hosts create once their cluster is
  *     founded.
  * @param zone Name of the hosts that may fail together with this one, such as eu-1a. Each group's
@@ -93,6 +95,7 @@ public record RaftwireProperties(
     @Nullable Long snapshotCount,
     @Nullable DataSize maxLogSize,
     @Nullable Duration feedRetention,
+    @Nullable Integer maxFeedSubscribers,
     @DefaultValue("0") int groups,
     @Nullable String zone,
     @Nullable Boolean balanceReplicas,

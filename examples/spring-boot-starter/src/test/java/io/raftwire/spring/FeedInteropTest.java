@@ -232,7 +232,7 @@ class FeedInteropTest {
     Page page = chromium.browser.newPage();
     List<Integer> statuses = new ArrayList<>();
     page.onResponse(response -> statuses.add(response.status()));
-    String foreign = "{\"position\": \"1000000000000\", \"value\": -1}";
+    String foreign = "{\"position\": \"1000\", \"value\": -1}";
     page.route(
         "**/start",
         route -> route.fulfill(new Route.FulfillOptions().setBody(foreign)),

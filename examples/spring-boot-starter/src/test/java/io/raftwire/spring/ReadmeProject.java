@@ -30,6 +30,9 @@ final class ReadmeProject {
   static final HttpClient HTTP = HttpClient.newHttpClient();
 
   private static final String CLASS_PATH = System.getProperty("java.class.path");
+  // The guide's application has only WebFlux.
+  private static final Pattern SERVLET_STACK =
+      Pattern.compile("(webmvc|tomcat|servlet)[^/\\\\]*\\.jar$");
   private static final List<String> CLASSES =
       List.of("CounterApplication", "FeedController", "CounterTest", "Jobs", "JobService");
 
@@ -67,6 +70,7 @@ final class ReadmeProject {
     String libraries =
         Stream.of(CLASS_PATH.split(File.pathSeparator))
             .filter(entry -> !Files.exists(Path.of(entry, "logback-test.xml")))
+            .filter(entry -> !SERVLET_STACK.matcher(entry).find())
             .collect(joining(File.pathSeparator));
     List<String> command =
         new ArrayList<>(

@@ -170,9 +170,9 @@ class ReadmeTest {
     assertThat(first.get(1)).matches("data: ?6");
     HttpRequest.Builder resumed =
         HttpRequest.newBuilder(URI.create(web.get(2) + feed))
-            .header("Last-Event-ID", first.get(0).substring("id:".length()));
+            .header("Last-Event-ID", first.get(0).substring("id: ".length()));
     assertThat(firstEvent(resumed).get(1)).matches("data: ?7");
-    assertThat(send("GET", web.get(1) + "/feed?after=1000000000000").statusCode()).isEqualTo(410);
+    assertThat(send("GET", web.get(1) + "/feed?after=1000").statusCode()).isEqualTo(410);
     for (long after : List.of(-1L, Long.MAX_VALUE - 1, Long.MAX_VALUE)) {
       assertThat(send("GET", web.get(1) + "/feed?after=" + after).statusCode()).isEqualTo(400);
     }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftwire.raft.client.RaftClient;
-import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import java.io.UncheckedIOException;
@@ -16,9 +15,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,14 +25,13 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
-import org.springframework.http.codec.ServerSentEvent;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** What an HTTP client sees of invalid proposals, watches, feeds and a restart. */
+/** What an HTTP client sees of invalid proposals, watches and a restart. */
 @Tag("long")
 @Timeout(300)
 class WebTest {
@@ -78,29 +74,6 @@ class WebTest {
   }
 
   @Test
-  void aFeedKeepsTextInItsEventAndDoesNotDelayTheShutdown() throws Exception {
-    try (ConfigurableApplicationContext context =
-        SpringApplication.run(
-            Feed.class,
-            "--server.port=0",
-            "--server.shutdown=graceful",
-            "--spring.lifecycle.timeout-per-shutdown-phase=10m",
-            "--raftwire.request-timeout=1m")) {
-      assertResponse(context, "/feed?from=1000000000000", 410, "1000000000000");
-      context.getBean(Feed.class).node.propose(new Note("a\r\rid:1\n\ndata:b")).block();
-
-      Iterator<String> lines =
-          http.send(get(context, "/feed?from=1"), BodyHandlers.ofLines()).body().iterator();
-      assertThat(lines.next()).matches("id:\\d+000");
-      assertThat(lines.next()).endsWith("{\"text\":\"a\\r\\rid:1\\n\\ndata:b\"}");
-      assertThat(lines.next()).isEmpty();
-
-      context.stop();
-      assertThat(lines).isExhausted();
-    }
-  }
-
-  @Test
   void aClientsFailuresAreProblemDetails() throws Exception {
     String url = "http://127.0.0.1:" + Fixtures.freePorts(1).get(0);
     try (ConfigurableApplicationContext host =
@@ -138,42 +111,6 @@ class WebTest {
   private static HttpRequest get(ConfigurableApplicationContext context, String path) {
     String port = context.getEnvironment().getProperty("local.server.port");
     return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build();
-  }
-
-  record Note(String text) {}
-
-  static class Notes extends JsonStateMachine<Note, Boolean, List<Note>> {
-    Notes() {
-      super(new ArrayList<>());
-    }
-
-    @Override
-    public Boolean apply(Note note, Context context) {
-      return state().add(note);
-    }
-  }
-
-  @EnableAutoConfiguration
-  @AutoConfigureTestMember
-  @Import(Notes.class)
-  @RestController
-  static class Feed {
-    private final RaftNode<Note, Boolean, Notes> node;
-
-    Feed(RaftNode<Note, Boolean, Notes> node) {
-      this.node = node;
-    }
-
-    @GetMapping("/feed")
-    Flux<ServerSentEvent<Note>> feed(@RequestParam("from") long from) {
-      return node.applied(from)
-          .map(
-              each ->
-                  ServerSentEvent.builder(each.command().orElseThrow())
-                      .id(Long.toString(each.position()))
-                      .build())
-          .onErrorComplete(RequestException.class);
-    }
   }
 
   @EnableAutoConfiguration

@@ -9,10 +9,13 @@ import io.raftwire.PeerUrls;
 import io.raftwire.raft.catalog.Placement;
 import io.raftwire.raft.node.ClusterStatus;
 import io.raftwire.raft.node.NodeStatus;
+import io.raftwire.raft.node.StateComparison;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 
 /**
  * A cluster of nodes or of hosts, or one group of the hosts, as one of its members reports it.
@@ -95,6 +98,9 @@ public record GroupStatus(
    *     successor of it, still respond
    * @param initialMembersRemoved whether all initial members in its settings were removed, so that
    *     it could not join again with an empty directory
+   * @param comparison how its state has compared with those of the others
+   * @param divergedGroups in the cluster of hosts, the first 1,000 groups whose comparison on this
+   *     host {@linkplain StateComparison#needsOperator needs an operator}, in order
    */
   public record OwnState(
       boolean ready,
@@ -106,10 +112,12 @@ public record GroupStatus(
       OptionalLong wrongClockMillis,
       OptionalLong timeAheadMillis,
       List<PeerUrls> endedPeers,
-      boolean initialMembersRemoved) {
+      boolean initialMembersRemoved,
+      StateComparison comparison,
+      Map<Long, StateComparison> divergedGroups) {
 
     /**
-     * Copies the lists.
+     * Copies the collections.
      *
      * @hidden
      */
@@ -117,6 +125,7 @@ public record GroupStatus(
     public OwnState {
       unreadyGroups = List.copyOf(unreadyGroups);
       endedPeers = List.copyOf(endedPeers);
+      divergedGroups = Collections.unmodifiableMap(new TreeMap<>(divergedGroups));
     }
   }
 

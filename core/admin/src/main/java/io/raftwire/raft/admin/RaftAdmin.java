@@ -201,6 +201,15 @@ public interface RaftAdmin {
   Mono<Void> resetTime();
 
   /**
+   * Declares this member's state to be the right one, like {@link RaftNode#acceptState}. On a host
+   * without a selected group, it does so for each of its replicas whose comparison {@linkplain
+   * StateComparison#needsOperator needs an operator}, and fails if there is none. A failure of one
+   * does not stop the others.
+   */
+  @CheckReturnValue
+  Mono<Void> acceptState();
+
+  /**
    * Moves all replicas of a running or lost host to other hosts, a few at a time, and then removes
    * it. The host then terminates with a {@link MemberRemovedException}, also after each further
    * start, until it is {@linkplain #admitHost(MemberId) admitted}. It also removes a host that has

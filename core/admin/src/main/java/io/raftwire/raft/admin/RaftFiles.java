@@ -15,11 +15,14 @@ import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.internal.apply.Skips;
+import io.raftwire.raft.node.internal.apply.Verdicts;
 import io.raftwire.raft.node.internal.membership.MemberChanges;
 import io.raftwire.raft.node.internal.membership.NativeMemberFormat;
+import io.raftwire.raft.node.internal.proto.LeaderEntry;
 import io.raftwire.raft.node.internal.session.SessionCommand;
 import io.raftwire.raft.node.internal.startup.Fence;
 import io.raftwire.raft.node.internal.startup.LocalIdentity;
+import io.raftwire.raft.node.internal.startup.LogStart;
 import io.raftwire.raft.node.internal.startup.Recovery;
 import io.raftwire.raft.node.internal.time.Timestamps;
 import io.raftwire.raft.storage.internal.directory.DataDirectory;
@@ -106,9 +109,10 @@ public final class RaftFiles {
             SnapshotDirectory snapshots = reader.snapshots(group);
             snapshots.skips();
             Set<Long> indexes = new TreeSet<>(snapshots.indexes());
-            indexes.add(
-                reader.log().group(group).snapshot().orElseThrow().getMetadata().getIndex());
-            indexes.remove(0L);
+            Snapshot latest = reader.log().group(group).snapshot().orElseThrow();
+            if (!LogStart.isMark(latest)) {
+              indexes.add(latest.getMetadata().getIndex());
+            }
             for (long index : indexes) {
               snapshots.header(index);
               if (snapshots.hasData(index)) {
@@ -602,6 +606,18 @@ public final class RaftFiles {
     }
   }
 
+  private static String describe(LeaderEntry content) {
+    return switch (content.getKindCase()) {
+      case START -> "start";
+      case VERDICT ->
+          "at position %d: %s"
+              .formatted(
+                  content.getVerdict().getPosition(), Verdicts.describe(content.getVerdict()));
+      case RULES_VERSION -> "version " + content.getRulesVersion();
+      case KIND_NOT_SET -> "";
+    };
+  }
+
   /** Returns an item for each command of an entry, or else one for the entry. */
   private static List<Inspection.Item> toItems(long group, Entry entry, boolean committed) {
     String type = entry.getData().isEmpty() ? "empty" : "unknown";
@@ -620,6 +636,12 @@ public final class RaftFiles {
       List<SessionCommand> commands = SessionCommand.decode(Timestamps.remove(data));
       long position = Positions.of(entry.getIndex()) - commands.size();
       for (SessionCommand command : commands) {
+        if (command.isOfLeader()) {
+          type = command.leaderEntry().hasRulesVersion() ? "rules" : "comparison";
+          detail = describe(command.leaderEntry());
+          data = ByteString.EMPTY;
+          break;
+        }
         String about = describe(command, ++position);
         items.add(
             new Inspection.Item(

@@ -18,12 +18,18 @@ import org.jspecify.annotations.Nullable;
  *     increasing with gaps
  * @param term the term of its log entry
  * @param time the replicated time of the call
+ * @param rulesVersion the version of the rules that the call has followed
  * @param command the decoded command; empty for a call of {@code StateMachine.onDeadline}
  * @param result what the state machine returned; null for a deadline, and in a feed that starts at
  *     a position
  */
 public record Applied<C, R extends @Nullable Object>(
-    long position, long term, Instant time, Optional<C> command, @Nullable R result) {
+    long position,
+    long term,
+    Instant time,
+    int rulesVersion,
+    Optional<C> command,
+    @Nullable R result) {
 
   /** What can repeat a call. Every {@code StateMachine} is one. */
   public interface Mirror<C> {

@@ -8,6 +8,7 @@ import com.google.protobuf.Parser;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Converts commands, queries or their results to bytes and back. Called concurrently, on the
@@ -69,6 +70,15 @@ public interface Codec<T> {
    */
   default ByteString normalize(T command, ByteString received) throws IOException {
     return received;
+  }
+
+  /**
+   * Returns the digest of the state of a {@code SimpleStateMachine}; by default none, because equal
+   * states may have different bytes. If yours cannot, return {@code StateDigest.of(encode(state))}.
+   * Called on an apply thread, and only for a state.
+   */
+  default Optional<StateDigest> digest(T state) throws IOException {
+    return Optional.empty();
   }
 
   /** Returns a codec of two functions. */

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.client;
 
-import com.google.protobuf.ByteString;
 import io.raftwire.CheckReturnValue;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
@@ -16,6 +15,7 @@ import io.raftwire.raft.client.internal.DefaultRaftGroup;
 import io.raftwire.raft.client.internal.OrderedCommands;
 import io.raftwire.raft.client.internal.RequestRouter;
 import io.raftwire.raft.client.internal.RoundTrips;
+import io.raftwire.raft.client.internal.SharedFeeds;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +29,7 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -79,8 +80,7 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
   // A subscriber may block the event loop that the connector needs to close.
   private static final Duration CONNECTOR_CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-  private static final GroupRequest PING =
-      GroupRequest.of(GroupRequest.Kind.PING, 0, ByteString.EMPTY);
+  private static final GroupRequest PING = new GroupRequest.Ping(GroupRequest.Head.of(0));
 
   private final Codecs<C, R, Q, V> codecs;
   private final List<PeerUrl> seeds;
@@ -88,8 +88,10 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
   private final GroupConnector connector;
   private final Scheduler timers;
   private final Scheduler results;
+  private final @Nullable Publisher<?> streamsUntil;
   private final RequestRouter router;
   private final ClientSession session;
+  private final SharedFeeds feeds = new SharedFeeds(this::exchangeAlone);
   private final Disposable refresh;
   private final Mono<Void> closing;
 
@@ -99,6 +101,7 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
     this.connector = connector;
     this.timers = builder.scheduler;
     this.results = builder.results;
+    this.streamsUntil = builder.streamsUntil;
     // Behind a load balancer that terminates TLS, the hosts advertise URLs without it.
     boolean secure = seeds.stream().anyMatch(PeerUrl::secure);
     boolean discovery = builder.discovery;
@@ -149,12 +152,16 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
   /** Returns the handle of a group that has another type than the builder's. */
   public <D, T extends @Nullable Object, P, W extends @Nullable Object> RaftGroup<D, T, P, W> group(
       long id, Codecs<D, T, P, W> other) {
-    return new DefaultRaftGroup<>(id, other, this::exchange, this::exchangeAll, results);
+    return new DefaultRaftGroup<>(id, other, this::exchange, new Streams(), results, results);
+  }
+
+  private Flux<GroupResponse> exchange(GroupRequest request) {
+    return request instanceof GroupRequest.Feed feed ? feeds.pages(feed) : exchangeAlone(request);
   }
 
   // The client refuses within subscribe if it is closed or full. A subscriber that retries
   // would then spin on its thread, which may be the event loop that has to drain the queue.
-  private Flux<GroupResponse> exchange(GroupRequest request) {
+  private Flux<GroupResponse> exchangeAlone(GroupRequest request) {
     Flux<GroupResponse> responses = session.exchange(request);
     if (request.kind().isStream()) {
       return responses.switchOnFirst(
@@ -165,17 +172,37 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
         .flux();
   }
 
-  private Flux<GroupResponse> exchangeAll(Flux<GroupRequest> requests, Scheduler results) {
-    return session
-        .exchangeAll(requests, results)
-        .concatMap(
-            one ->
-                isRefusal(one)
-                    ? Mono.just(one).publishOn(timers).publishOn(results)
-                    : OrderedCommands.inTurn(one, results),
-            0)
-        // This gives a turn to the thread that subscribes or requests.
-        .subscribeOn(results);
+  private final class Streams implements DefaultRaftGroup.Streams {
+    @Override
+    public Flux<GroupResponse> exchangeAll(Flux<GroupRequest.Command> requests, Scheduler results) {
+      return session
+          .exchangeAll(requests, results)
+          .concatMap(
+              one ->
+                  isRefusal(one)
+                      ? Mono.just(one).publishOn(timers).publishOn(results)
+                      : OrderedCommands.inTurn(one, results),
+              0)
+          // This gives a turn to the thread that subscribes or requests.
+          .subscribeOn(results);
+    }
+
+    @Override
+    public <T> Flux<T> leaveThread(Flux<T> signals) {
+      return signals.publishOn(timers);
+    }
+
+    @Override
+    public <T> Flux<T> guard(Flux<T> endless) {
+      String message = "the application is stopping; subscribe again, on any member";
+      Mono<Void> failure =
+          Mono.error(
+              () ->
+                  new RequestException(RequestException.Reason.NOT_RUNNING, false, message, null));
+      return streamsUntil == null
+          ? endless
+          : endless.takeUntilOther(Mono.from(streamsUntil).then(failure));
+    }
   }
 
   private static boolean isRefusal(@Nullable GroupResponse response) {
@@ -325,6 +352,7 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
     private Scheduler scheduler = TransportThreads.CLIENT_TIMER;
     private Scheduler results = TransportThreads.CLIENT_RESULTS;
     private RandomGenerator random = new SecureRandom();
+    private @Nullable Publisher<?> streamsUntil;
 
     private Builder(Codecs<C, R, Q, V> codecs) {
       this.codecs = codecs;
@@ -394,6 +422,19 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
             "requestTimeout: " + timeout + " (expected: 10 ms to 1 day)");
       }
       this.requestTimeout = timeout;
+      return this;
+    }
+
+    /**
+     * Fails the watches and feeds when the application stops, while commands and queries go on.
+     * They never complete, so a web server's graceful shutdown would wait for them.
+     *
+     * @param stop each watch and feed subscribes to it. When it emits or completes, that stream
+     *     fails on the signal's thread, with a {@link RequestException} whose reason is {@code
+     *     NOT_RUNNING}.
+     */
+    public Builder<C, R, Q, V> streamsUntil(Publisher<?> stop) {
+      this.streamsUntil = Objects.requireNonNull(stop, "stop");
       return this;
     }
 

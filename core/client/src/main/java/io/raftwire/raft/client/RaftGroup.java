@@ -86,10 +86,14 @@ public interface RaftGroup<C, R extends @Nullable Object, Q, V extends @Nullable
    *
    * <p>After a failure or a cancellation, the commands that reach the state machine are a prefix of
    * the stream, without gaps. That prefix may include commands whose results were not emitted,
-   * unless the failure is definite. Each subscription subscribes to the commands again, so {@code
-   * retry} would apply that prefix again. The prefix may still grow after a cancellation, even
-   * after a linearizable read. To resume, number the commands, and let the state machine ignore
-   * each one that does not have the next number.
+   * unless the failure is definite. The prefix may still grow after a cancellation, even after a
+   * linearizable read. To resume, call this method again. Number the commands, and let the state
+   * machine ignore each one that does not have the next number.
+   *
+   * <p><b>One call is one stream, so no further subscription repeats a command.</b> A subscription
+   * is refused while another one is active, and after one has taken a command from the producer. It
+   * then fails with an indeterminate {@link RequestException}, whose reason is {@code
+   * RESULT_UNAVAILABLE}, and whose cause is the stream's failure, if any.
    *
    * @param commands requested on the threads that signal commands, results or demand. A producer
    *     that blocks needs {@code subscribeOn}, as it does before {@code flatMap}.
@@ -110,8 +114,8 @@ public interface RaftGroup<C, R extends @Nullable Object, Q, V extends @Nullable
 
   /**
    * Runs a query. It never goes back in time: it sees each command whose result this handle has
-   * emitted before, and all that its earlier queries and its feeds have seen. A {@code STALE} one
-   * therefore needs a leader if its replica lacks one of those commands.
+   * emitted before, and all that its earlier queries, watches, feeds and rejections have seen. A
+   * {@code STALE} one therefore needs a leader if its replica lacks one of those commands.
    */
   @CheckReturnValue
   Mono<V> read(ReadConsistency consistency, Q query);
@@ -161,10 +165,10 @@ public interface RaftGroup<C, R extends @Nullable Object, Q, V extends @Nullable
    * subscriber delays no command. It holds up to two pages of about 256 KiB, or of one larger
    * command each.
    *
-   * @param fromPosition at least 1; the position of the last command that was processed, or that of
-   *     {@link #readWithPosition}, plus one. Each subscription starts there.
+   * @param fromPosition 1 for the start, or the position of the last command that was processed, or
+   *     that of {@link #readWithPosition}, plus one. Each subscription starts there.
    * @return never completes. Fails with a {@link CompactedException} if no replica has the next
-   *     position any more, or if that is from before a restore or a force. Fails with an {@link
+   *     position any more, or if that is from another cluster. Fails with an {@link
    *     AccessDeniedException} unless the client port allows feeds, and like a watch if no replica
    *     serves it for the request timeout.
    * @throws IllegalArgumentException if the position is below 1, or is {@link Long#MAX_VALUE}

@@ -36,7 +36,10 @@ public final class RequestException extends RaftwireException {
     RESULT_UNAVAILABLE,
     /** This member was removed from the cluster. */
     REMOVED,
-    /** The node is not started, was stopped, or has failed; a failure is the cause. */
+    /**
+     * The node is not started, was stopped, or has failed; a failure is the cause. Or its state
+     * differs from a majority's.
+     */
     NOT_RUNNING
   }
 

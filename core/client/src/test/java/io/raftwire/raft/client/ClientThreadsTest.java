@@ -100,8 +100,8 @@ class ClientThreadsTest {
             .urls("http://a:1")
             .connector(
                 (url, request) ->
-                    request.kind() == GroupRequest.Kind.COMMAND
-                        ? Flux.just(GroupResponse.ok(request.body())).subscribeOn(threads)
+                    request instanceof GroupRequest.Command command
+                        ? Flux.just(GroupResponse.ok(command.body())).subscribeOn(threads)
                         : Flux.just(located))
             .requestTimeout(PATIENCE)
             .build()) {
@@ -143,6 +143,21 @@ class ClientThreadsTest {
             Flux.from(request).materialize().map(signal -> Thread.currentThread());
         assertThat(threads.blockLast(PATIENCE)).isNotSameAs(Thread.currentThread());
       }
+    }
+  }
+
+  @Test
+  void aRetryOfAUsedStreamDoesNotKeepTheSubscribingThread() {
+    try (RaftClient<Long, Long, Long, Long> client =
+        RaftClient.builder(new Codecs<>(Codec.LONG, Codec.LONG, Codec.LONG, Codec.LONG))
+            .urls("http://a:1")
+            .connector((url, request) -> Flux.never())
+            .build()) {
+      Flux<Long> stream = client.group(0).proposeAll(Flux.just(1L));
+      stream.onErrorComplete().subscribe();
+
+      Flux<Thread> threads = stream.materialize().map(signal -> Thread.currentThread());
+      assertThat(threads.blockLast(PATIENCE)).isNotSameAs(Thread.currentThread());
     }
   }
 

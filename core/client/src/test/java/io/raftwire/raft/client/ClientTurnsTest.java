@@ -159,7 +159,7 @@ class ClientTurnsTest {
   }
 
   private static Flux<GroupResponse> echo(GroupRequest request) {
-    return Flux.just(GroupResponse.ok(request.body()));
+    return Flux.just(GroupResponse.ok(((GroupRequest.Encoded) request).body()));
   }
 
   /** Takes longer than a turn. */

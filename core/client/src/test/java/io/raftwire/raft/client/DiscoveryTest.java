@@ -81,7 +81,7 @@ class DiscoveryTest {
             .connector(
                 (url, request) -> {
                   if (request.kind() == Kind.COMMAND) {
-                    commands.add(url.host() + " of cluster " + request.cluster());
+                    commands.add(url.host() + " of cluster " + request.head().cluster());
                   }
                   return Flux.just(
                       request.kind() == Kind.PING

@@ -67,15 +67,15 @@ class NearReadsTest {
     ByteString name = ByteString.copyFromUtf8(host);
     var cluster = new GroupResponse.Cluster(9, urls);
     Mono<Long> roundTrip = Mono.delay(Duration.ofMillis(millis.get(host)), time);
-    if (request.kind() == GroupRequest.Kind.FEED) {
+    if (request instanceof GroupRequest.Feed feed) {
       feeding.add(host);
       return roundTrip
-          .thenMany(Flux.range((int) request.position(), pagesPerFeed))
+          .thenMany(Flux.range((int) feed.position(), pagesPerFeed))
           .map(position -> page(position, name))
           .concatWith(crashes.asFlux().any(host::equals).then(Mono.error(new Exception("reset"))))
           .doOnCancel(() -> feeding.remove(host));
-    } else if (request.isStale()) {
-      minIndexes.add(request.minIndex());
+    } else if (request instanceof GroupRequest.Query query && query.consistency().isStale()) {
+      minIndexes.add(query.minIndex());
     }
     return roundTrip
         .thenReturn(new GroupResponse(Status.OK, false, name, indexes.get(host), 0xa, cluster))
@@ -83,7 +83,7 @@ class NearReadsTest {
   }
 
   private static GroupResponse page(long position, ByteString command) {
-    ByteString events = FeedEvent.encode(List.of(new FeedEvent(position, 1, 0, command)));
+    ByteString events = FeedEvent.encode(List.of(new FeedEvent(position, 1, 0, 0, command)));
     return new GroupResponse(Status.OK, false, events, 0, 0, null, position);
   }
 

@@ -11,21 +11,30 @@ import static io.raftwire.integration.testkit.ClusterFixture.get;
 import static io.raftwire.integration.testkit.ClusterFixture.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.PeerUrl;
+import io.raftwire.group.GroupConnector;
 import io.raftwire.group.GroupRequest;
 import io.raftwire.integration.testkit.HostFixture;
+import io.raftwire.integration.testkit.Sum;
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.catalog.GroupHealth;
+import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.Positioned;
 import io.raftwire.raft.client.RaftClient;
 import io.raftwire.raft.client.RaftGroup;
+import io.raftwire.raft.client.ReadConsistency;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.client.UnknownGroupException;
 import io.raftwire.testkit.Retries;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -145,6 +154,56 @@ class GroupFeedTest extends HostFixture {
             .build()) {
       assertFails(commands(client.group(0), 1, 1).retryWhen(Retries.AFTER_PAUSE))
           .isInstanceOf(CompactedException.class);
+    }
+  }
+
+  @Test
+  void aPositionOfWipedHostsIsRefused() throws IOException {
+    start(1, 2, 3);
+    create(1, 1, 2, 3);
+    long stored = get(handle(1).propose(1L).then(handle(1).readWithPosition(1L))).position();
+    for (int host = 1; host <= 3; host++) {
+      wipe(host);
+    }
+    launch(1, 2, 3);
+    get(host(1).found());
+    create(1, 1, 2, 3);
+    get(Flux.range(1, 30).concatMap(_ -> handle(1).propose(2L)).then());
+
+    assertFails(commands(handle(2), stored + 1, 1)).isInstanceOf(CompactedException.class);
+    assertThat(get(commands(handle(2), 1, 30))).containsOnly(2L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"watch", "rejection", "feed"})
+  void aStaleReadDoesNotGoBackBefore(String seen) {
+    start(1, 2, 3);
+    create(1, 1, 2, 3);
+    get(handle(1).propose(1L).then(node(3, 0).readIndex()));
+    network.partition(id(3));
+    get(handle(1).propose(1L));
+    await(() -> node(3, 0).status().leader().isEmpty());
+    AtomicInteger reached = new AtomicInteger(1);
+    GroupConnector real = network.connector();
+
+    try (var client =
+        RaftClient.builder(CODECS)
+            .urls(clientUrl(1))
+            .connector(
+                (_, request) -> real.exchange(PeerUrl.parse(clientUrl(reached.get())), request))
+            .requestTimeout(Duration.ofSeconds(1))
+            .build()) {
+      var group = client.group(0);
+      Mono<?> request =
+          switch (seen) {
+            case "watch" -> group.watch(1L).next();
+            case "feed" -> commands(group, 1, 2);
+            default -> group.propose(Sum.REJECTED).onErrorComplete(CommandRejectedException.class);
+          };
+      get(request.retryWhen(Retries.AFTER_PAUSE));
+      reached.set(3);
+
+      assertFails(group.read(ReadConsistency.STALE, 1L)).isInstanceOf(RequestException.class);
     }
   }
 

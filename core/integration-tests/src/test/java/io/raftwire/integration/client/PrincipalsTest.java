@@ -12,6 +12,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.PeerUrl;
 import io.raftwire.group.ClientPort;
 import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupRequest.Head;
 import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupRequest.Session;
 import io.raftwire.group.GroupResponse;
@@ -29,6 +30,7 @@ import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.RequestIdReusedException;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.raftpb.MessageType;
+import io.raftwire.testkit.GroupRequests;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -113,7 +115,8 @@ class PrincipalsTest extends HostFixture {
   }
 
   private static GroupRequest request(Kind kind, long number) {
-    return GroupRequest.of(kind, 0, ByteString.copyFrom(ByteBuffer.allocate(8).putLong(0, number)));
+    return GroupRequests.of(
+        kind, 0, ByteString.copyFrom(ByteBuffer.allocate(8).putLong(0, number)));
   }
 
   private GroupResponse call(String principal, GroupRequest request) {
@@ -166,8 +169,7 @@ class PrincipalsTest extends HostFixture {
     startTwo();
     await(() -> node(1, 0).status().members().minApplicationVersion() == 2);
     GroupRequest omitting = request(kind, 7);
-    GroupRequest declaring =
-        new GroupRequest(kind, 0, omitting.body(), "", 0, "", null, 0, false, Map.of(), 2);
+    GroupRequest declaring = GroupRequests.of(kind, Head.of(0), GroupRequests.body(omitting), 2);
 
     assertThat(get(service("alice", 2).exchange(omitting).next()).message())
         .contains("version: 0 (expected: at least 2");
@@ -192,16 +194,6 @@ class PrincipalsTest extends HostFixture {
   }
 
   // The authorizer does not see these, and they would be forwarded with their bodies.
-  @ParameterizedTest
-  @EnumSource(names = {"PING", "LOCATE", "CLOSE"})
-  void aRequestWithoutACommandOrAQueryHasNoBody(Kind kind) {
-    startTwo();
-
-    GroupResponse response = call("eve", request(kind, 1).withSession(new Session(1, 1, 1, 0)));
-
-    assertThat(response.message()).contains("8 bytes (expected: none");
-  }
-
   @Test
   void anAuthorizerThatThrowsDenies() {
     authorizer =
@@ -231,10 +223,10 @@ class PrincipalsTest extends HostFixture {
           return false;
         };
     startTwo();
-    ByteString body = request(Kind.COMMAND, 1).body();
+    ByteString body = GroupRequests.body(request(Kind.COMMAND, 1));
     // The hash codes of both names select the same queue.
     Flux.range(0, 320)
-        .flatMap(i -> service("oscar", 1).exchange(GroupRequest.of(Kind.COMMAND, i, body)), 320)
+        .flatMap(i -> service("oscar", 1).exchange(GroupRequests.of(Kind.COMMAND, i, body)), 320)
         .subscribe();
 
     service("alice", 1).exchange(request(Kind.COMMAND, 1)).subscribe();
@@ -248,7 +240,7 @@ class PrincipalsTest extends HostFixture {
     startTwo();
     ByteString padding = ByteString.copyFrom(new byte[1000]);
     GroupRequest large =
-        GroupRequest.of(Kind.WATCH, 0, request(Kind.WATCH, 1).body().concat(padding));
+        GroupRequests.of(Kind.WATCH, 0, GroupRequests.body(request(Kind.WATCH, 1)).concat(padding));
     authorizer = null;
 
     StepVerifier.create(service("alice", 1).exchange(large))
@@ -329,8 +321,8 @@ class PrincipalsTest extends HostFixture {
   void aSessionBelongsToItsPrincipalAndOnlyThatOneCanCloseIt() {
     startTwo();
     Session first = new Session(1, 1, 1, 0);
-    GroupRequest command = request(Kind.COMMAND, 5).withSession(first);
-    GroupRequest close = GroupRequest.of(Kind.CLOSE, 0, ByteString.EMPTY).withSession(first);
+    GroupRequest command = ((GroupRequest.Command) request(Kind.COMMAND, 5)).withSession(first);
+    GroupRequest close = new GroupRequest.Close(Head.of(0), first);
 
     GroupResponse result = call("alice", command);
     assertThat(call("bob", command).body()).isNotEqualTo(result.body());
@@ -354,10 +346,7 @@ class PrincipalsTest extends HostFixture {
         };
     node(1, 0).propose(1L).onErrorComplete().subscribe();
     await(() -> applying.getCount() == 0);
-    GroupRequest close =
-        GroupRequest.of(Kind.CLOSE, 0, ByteString.EMPTY)
-            .withSession(new Session(1, 1, 1, 0))
-            .asAttempt(0);
+    GroupRequest close = GroupRequests.of(Kind.CLOSE, 0, ByteString.EMPTY).asAttempt(0);
 
     GroupService eve = service("eve", 1);
     int flood = 20_000;
@@ -393,7 +382,8 @@ class PrincipalsTest extends HostFixture {
   @Test
   void aSessionExpiresByTheReplicatedTimeWithoutAFurtherCommand() {
     startTwo();
-    GroupRequest command = request(Kind.COMMAND, 5).withSession(new Session(1, 1, 1, 0));
+    GroupRequest command =
+        ((GroupRequest.Command) request(Kind.COMMAND, 5)).withSession(new Session(1, 1, 1, 0));
     call("alice", command);
     millis.addAndGet(Session.TIMEOUT.toMillis() - 1);
     long index = call("alice", command).index();
@@ -470,7 +460,7 @@ class PrincipalsTest extends HostFixture {
               assertThat(queries).hasValue(1);
             })
         .thenRequest(1)
-        .expectNextMatches(value -> value.body().equals(request(Kind.WATCH, 8).body()))
+        .expectNextMatches(value -> value.body().equals(GroupRequests.body(request(Kind.WATCH, 8))))
         .thenCancel()
         .verify(WAIT);
   }
@@ -503,9 +493,10 @@ class PrincipalsTest extends HostFixture {
     startTwo();
     AtomicInteger forwarded = new AtomicInteger();
     forwards = (request, responses) -> responses.doOnSubscribe(any -> forwarded.incrementAndGet());
-    ByteString one = request(Kind.QUERY, 1).body();
     GroupRequest invalid =
-        new GroupRequest(Kind.QUERY, 0, one, "%".repeat(4000), 0, "", null, 0, true, Map.of(), 0);
+        ((GroupRequest.Command) request(Kind.COMMAND, 1))
+            .withRequestId("%".repeat(4000))
+            .asAttempt(0);
 
     assertThat(get(service("alice", 2).exchange(invalid).single()).status())
         .isEqualTo(Status.INVALID);

@@ -36,6 +36,7 @@ import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.client.UnknownGroupException;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.RaftNode;
+import io.raftwire.testkit.GroupRequests;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -360,19 +361,19 @@ class RaftClientTest extends HostFixture {
   void malformedRequestsAreRefusedBeforeTheLog() {
     startFive();
     ByteString number = ByteString.copyFrom(new byte[Long.BYTES]);
-    GroupRequest command = GroupRequest.of(Kind.COMMAND, 0, number);
+    GroupRequest.Command command = GroupRequests.command(0, number);
 
     for (GroupRequest invalid :
         List.of(
-            GroupRequest.of(Kind.COMMAND, 0, ByteString.EMPTY),
-            GroupRequest.of(Kind.QUERY, 0, ByteString.EMPTY),
-            GroupRequest.of(Kind.WATCH, 0, ByteString.EMPTY),
+            GroupRequests.of(Kind.COMMAND, 0, ByteString.EMPTY),
+            GroupRequests.of(Kind.QUERY, 0, ByteString.EMPTY),
+            GroupRequests.of(Kind.WATCH, 0, ByteString.EMPTY),
             command.withSession(new GroupRequest.Session(1, 1, 2, 1)),
             command.withSession(new GroupRequest.Session(1, Long.MAX_VALUE, 1, 1)))) {
       assertThat(get(real.exchange(port(5), invalid).single()).status()).isEqualTo(Status.INVALID);
     }
     // The hosts' catalog is a group too.
-    GroupRequest catalog = GroupRequest.of(Kind.COMMAND, -2, ByteString.EMPTY);
+    GroupRequest catalog = GroupRequests.of(Kind.COMMAND, -2, ByteString.EMPTY);
     assertThat(get(real.exchange(port(1), catalog).single()).status())
         .isEqualTo(Status.UNKNOWN_GROUP);
     assertThat(read(1, 0)).isZero();
@@ -385,7 +386,7 @@ class RaftClientTest extends HostFixture {
     List<WeakReference<ByteString>> values = new CopyOnWriteArrayList<>();
     Disposable watch =
         real.exchange(
-                port(1), GroupRequest.of(Kind.WATCH, 0, ByteString.fromHex("0000000000000001")))
+                port(1), GroupRequests.of(Kind.WATCH, 0, ByteString.fromHex("0000000000000001")))
             .subscribe(response -> values.add(new WeakReference<>(response.body())));
     await(() -> values.size() == 1);
     get(nodes.get(0).propose(5L));

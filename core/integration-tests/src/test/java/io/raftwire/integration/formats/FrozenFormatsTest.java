@@ -71,6 +71,7 @@ import io.raftwire.simulation.internal.disk.SimulatedFileSystem;
 import io.raftwire.simulation.internal.kernel.RunSettings;
 import io.raftwire.simulation.internal.kernel.SimulatedProcess;
 import io.raftwire.simulation.internal.kernel.SimulationLoop;
+import io.raftwire.testing.TestCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -604,6 +605,22 @@ class FrozenFormatsTest extends HostFixture {
   }
 
   @Test
+  void aLogThatBeginsAtAMarkHasAFormatThatEarlierReleasesRefuse() throws IOException {
+    try (var cluster = new TestCluster<>(Sum::new, Codec.LONG, Codec.LONG).start(1)) {
+      get(cluster.node(1).propose(1L));
+      assertThat(formatOf(cluster.directory(1))).isEqualTo(6);
+    }
+
+    RaftNode<Long, Long, Sum> older = node(unpack("node", root)).build();
+    get(older.start().then(older.propose(1L)).then(older.stop()));
+    assertThat(formatOf(root)).isEqualTo(4);
+  }
+
+  private static int formatOf(Path directory) throws IOException {
+    return ByteBuffer.wrap(Files.readAllBytes(directory.resolve("raft.identity"))).getInt(4);
+  }
+
+  @Test
   void aDiskStorageRefusesANewerFormatAndChangesNothing() throws IOException {
     raiseVersion(unpack("storage-file", root), "raft.identity");
     Map<Path, ByteString> before = contents(root);
@@ -626,12 +643,12 @@ class FrozenFormatsTest extends HostFixture {
 
   @Test
   void aNewerCommandStopsTheNodeAndStaysInTheLog() throws IOException {
-    ByteString newer = ByteString.copyFrom(new byte[] {12, 1, 2, 3});
+    ByteString newer = ByteString.copyFrom(new byte[] {13, 1, 2, 3});
     long index = commit(unpack("node", root), Entry.newBuilder().setData(newer));
     RaftNode<Long, Long, Sum> node = node(root).build();
 
     assertFails(node.start().then(node.onTermination()))
-        .hasMessageContainingAll("entry " + index, "format version 12 (expected: 8 to 11)");
+        .hasMessageContainingAll("entry " + index, "format version 13 (expected: 8 to 12)");
     get(node.kill());
     DataDirectory data = DataDirectory.open(root, 4096, 0);
     assertThat(data.log().group(0).entries(index, index + 1, 100).get(0).getData())
@@ -698,7 +715,7 @@ class FrozenFormatsTest extends HostFixture {
     request.getOperationBuilder().setTicket(control(request).getTicket()).setKindValue(99);
     assertThat(control(request).getStatus()).isEqualTo(ControlResponse.Status.REJECTED);
     assertThat(control(request).getMessage())
-        .isEqualTo("an unknown operation: 99 (expected: 0 to 7)");
+        .isEqualTo("an unknown operation: 99 (expected: 0 to 8)");
 
     AdminRequestEnvelope.Builder admin = AdminRequestEnvelope.newBuilder();
     admin.getRequestBuilder().setKindValue(99);

@@ -9,13 +9,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.integration.testkit.HostFixture;
 import io.raftwire.integration.testkit.Sum;
+import io.raftwire.raft.admin.RaftFiles;
 import io.raftwire.raft.catalog.GroupHealth;
 import io.raftwire.raft.catalog.Placement;
 import io.raftwire.raft.node.RaftNode;
+import io.raftwire.raft.node.spi.HostRecorder;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
@@ -118,6 +121,28 @@ class RaftHostSignalsTest extends HostFixture {
     get(host(3).startGroup(0));
     awaitReady(3);
     assertThat(node(3, 0).status().members().voters()).contains(node(3, 0).id());
+  }
+
+  @Test
+  void aForcedHostIsReadyOnlyOnceItsGroupsRun() throws IOException {
+    start(1, 2, 3);
+    create(1, 1, 2, 3);
+    get(Mono.when(host(1).kill(), host(2).kill(), host(3).kill()));
+    RaftFiles.forceNewCluster(
+        directory(1), RaftFiles.inspect(directory(1)).membership().orElseThrow().cluster());
+    HostRecorder slowDisk =
+        new HostRecorder() {
+          @Override
+          public void synced(Duration duration, int entries) {
+            LockSupport.parkNanos(100_000_000);
+          }
+        };
+    settings = builder -> builder.electionTimeout(Duration.ofSeconds(1)).recorder(slowDisk);
+
+    launch(1);
+
+    awaitReady(1);
+    assertThat(add(1, 0, 5)).isEqualTo(5);
   }
 
   @Test

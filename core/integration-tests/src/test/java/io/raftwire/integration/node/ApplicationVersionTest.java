@@ -125,8 +125,9 @@ class ApplicationVersionTest extends ClusterFixture {
   @Test
   void onlyAChangeOfTheVersionWritesAnEntry() {
     startWithoutElections(1);
+    long start = get(node(1).log().read(1, 1)).getFirst().getIndex() - 1;
     // The founder and the leader's empty entry.
-    assertThat(get(node(1).readIndex())).isEqualTo(2);
+    assertThat(get(node(1).readIndex())).isEqualTo(start + 2);
 
     version = 1;
     cluster.restart(1);
@@ -135,7 +136,7 @@ class ApplicationVersionTest extends ClusterFixture {
     cluster.restart(1);
 
     // An empty entry for each start, and one for the version.
-    assertThat(get(node(1).readIndex())).isEqualTo(5);
+    assertThat(get(node(1).readIndex())).isEqualTo(start + 5);
     assertThat(node(1).status().members().minApplicationVersion()).isEqualTo(1);
   }
 

@@ -16,6 +16,7 @@ import io.raftwire.RaftwireException;
 import io.raftwire.integration.client.RaftGroupTest;
 import io.raftwire.integration.testkit.HostFixture;
 import io.raftwire.integration.testkit.Sum;
+import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.RaftClient;
@@ -207,7 +208,11 @@ class ArgumentsTest extends HostFixture {
     boolean refused =
         error instanceof NullPointerException || error instanceof IllegalArgumentException;
     boolean hasNull = bad == null || bad instanceof Set || bad instanceof Map;
-    boolean valid = !hasNull && (error == null || error instanceof RaftwireException);
+    boolean valid =
+        !hasNull
+            && (error == null
+                || error instanceof RaftwireException
+                || error instanceof CompactedException);
     if (!valid && !(refused && named)) {
       problems.add(
           "%s.%s with %s = %s: %s%n"

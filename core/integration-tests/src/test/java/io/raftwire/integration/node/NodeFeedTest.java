@@ -5,20 +5,35 @@ package io.raftwire.integration.node;
 import static io.raftwire.testkit.Retries.AFTER_PAUSE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.raftwire.PeerUrl;
+import io.raftwire.RaftTransport;
+import io.raftwire.TransportFactory;
 import io.raftwire.integration.testkit.ClusterFixture;
 import io.raftwire.integration.testkit.Sum;
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.client.Applied;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Positioned;
 import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.node.Positions;
+import io.raftwire.testing.MemoryNetwork;
+import io.raftwire.testing.TestCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.test.subscriber.TestSubscriber;
@@ -148,6 +163,154 @@ class NodeFeedTest extends ClusterFixture {
 
     assertGone(joined, last);
     assertThat(commands(joined, last + 1, 1)).containsExactly(2L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void aPositionOfAWipedClusterIsRefusedAlthoughItsSuccessorHasMoreCommands(int size) {
+    long stored;
+    try (var wiped = new TestCluster<>(Sum::new, Codec.LONG, Codec.LONG).start(size)) {
+      stored =
+          get(wiped.node(1).propose(1L).then(wiped.node(1).readWithPosition(Sum::value)))
+              .position();
+    }
+    cluster.start(size);
+    addOneByOne(1, 30);
+    int joined = cluster.join();
+    get(node(1).snapshot());
+    cluster.restart(1);
+
+    for (int id : List.of(1, size, joined)) {
+      assertGone(id, stored + 1);
+      assertThat(commands(id, 1, 30)).hasSize(30);
+    }
+    assertThat(position(1)).isLessThan(1L << 48);
+  }
+
+  @Test
+  void positionOneIsTheStartWhileACompactionHasTakenNoCommand() {
+    cluster.configure((id, builder) -> builder.snapshotCatchUpEntries(0)).start(1);
+    assertFails(node(1).propose(Sum.REJECTED));
+    get(node(1).snapshot());
+    cluster.restart(1);
+    add(1, 5);
+
+    assertThat(commands(1, 1, 1)).containsExactly(5L);
+    assertGone(1, 2);
+  }
+
+  @ParameterizedTest(name = "lost request: {0}")
+  @ValueSource(ints = {0, 1, 2, 3})
+  void aNewMemberGetsWhatItLacksFromTheOthersAndThenServesTheFeedItself(int lost) {
+    AtomicBoolean retains = new AtomicBoolean();
+    AtomicInteger untilLoss = new AtomicInteger();
+    MemoryNetwork network = new MemoryNetwork();
+    TransportFactory lossy =
+        new TransportFactory() {
+          @Override
+          public RaftTransport create(Context context) {
+            return network.create(context);
+          }
+
+          @Override
+          public Flux<ByteString> request(PeerUrl url, ByteString request) {
+            return untilLoss.decrementAndGet() == 0 ? Flux.never() : network.request(url, request);
+          }
+        };
+    cluster.configure(
+        (id, builder) ->
+            builder
+                .transport(lossy)
+                .snapshotCatchUpEntries(retains.get() ? 1000 : 0)
+                .priority(id == 1 ? 1 : 0));
+    cluster.start(1);
+    add(1, 1);
+    get(node(1).snapshot());
+    retains.set(true);
+    cluster.restart(1);
+    long before = position(1);
+    padding = 100 << 10;
+    addOneByOne(1, 10);
+    get(node(1).snapshot());
+    int joined = cluster.join();
+    add(joined, 2);
+    untilLoss.set(lost);
+
+    assertThat(feed(joined, before + 1, 11)).isEqualTo(feed(1, before + 1, 11));
+    assertGone(joined, 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"feed", "live", "watch"})
+  void noResultWaitsForTheThreadOfASubscriber(String kind) {
+    cluster.start(1);
+    Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    Flux<?> stream =
+        switch (kind) {
+          case "feed" -> node(1).applied(1);
+          case "live" -> node(1).applied();
+          default -> node(1).watch(Sum::value);
+        };
+    stream.onErrorComplete().subscribe(_ -> threads.add(Thread.currentThread()));
+
+    List<Thread> results =
+        get(
+            Flux.range(0, 20)
+                .concatMap(_ -> node(1).propose(1L).map(_ -> Thread.currentThread()))
+                .collectList());
+
+    await(() -> !threads.isEmpty());
+    assertThat(results).doesNotContainAnyElementsOf(threads);
+  }
+
+  @Test
+  void aSlowSubscriberTakesTurnsWithOtherFeeds() {
+    cluster.start(1);
+    increment(1, 3000);
+    AtomicInteger slowEvents = new AtomicInteger();
+    TestSubscriber<Object> fast = TestSubscriber.builder().initialRequest(1).build();
+    AtomicInteger lead = new AtomicInteger();
+    node(1).applied(1).take(3000).doOnNext(_ -> lead.set(slowEvents.get())).subscribe(fast);
+    await(() -> !fast.getReceivedOnNext().isEmpty());
+
+    Disposable slow =
+        node(1)
+            .applied(1)
+            .subscribe(
+                _ -> {
+                  if (slowEvents.getAndIncrement() == 0) {
+                    fast.request(3000);
+                  }
+                  LockSupport.parkNanos(10_000_000);
+                });
+
+    fast.block(WAIT);
+    slow.dispose();
+    assertThat(lead).hasValueLessThan(50);
+  }
+
+  @Test
+  @Tag("long")
+  void aStalledSubscriberOfSmallCommandsHoldsTwoPages() {
+    cluster.start(1);
+    get(Flux.range(0, 60_000).flatMap(_ -> node(1).propose(1L), 2000).then());
+    long before = heap();
+
+    List<TestSubscriber<Object>> stalled =
+        Stream.generate(() -> TestSubscriber.builder().initialRequest(1).build())
+            .limit(100)
+            .toList();
+    stalled.forEach(node(1).applied(1)::subscribe);
+    await(() -> stalled.stream().noneMatch(one -> one.getReceivedOnNext().isEmpty()));
+    // This reads after the second pages of the others.
+    feed(1, 1, 60_000);
+
+    assertThat((heap() - before) / stalled.size()).isLessThan(600 << 10);
+  }
+
+  private static long heap() {
+    System.gc();
+    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
   }
 
   @Test

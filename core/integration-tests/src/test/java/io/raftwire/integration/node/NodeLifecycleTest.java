@@ -113,7 +113,7 @@ class NodeLifecycleTest extends ClusterFixture {
             node.read(Sum::value),
             node.read(ReadConsistency.STALE, Sum::value),
             node.readIndex(),
-            node.awaitApplied(1000),
+            node.awaitApplied(Long.MAX_VALUE),
             node.snapshot(),
             node.membership().remove(id(9)))) {
       assertThat(assertFails(request, NOT_RUNNING).isIndeterminate()).isFalse();

@@ -144,7 +144,7 @@ class NodeReadTest extends ClusterFixture {
     get(cluster.create(2, builder -> builder.requestTimeout(Duration.ofMillis(100))).start());
 
     assertFails(node(2).read(Sum::value), NO_LEADER);
-    assertFails(node(2).awaitApplied(1000), NO_LEADER);
+    assertFails(node(2).awaitApplied(node(2).status().commitIndex() + 1000), NO_LEADER);
   }
 
   @Test

@@ -220,7 +220,8 @@ class NodeRetryTest extends ClusterFixture {
 
     for (int i = 0; i < 200; i++) {
       Mono<Integer> read = node(1).read(sum -> signals.incrementAndGet());
-      for (Mono<?> each : List.of(read, node(1).readIndex(), node(1).awaitApplied(1000))) {
+      for (Mono<?> each :
+          List.of(read, node(1).readIndex(), node(1).awaitApplied(Long.MAX_VALUE))) {
         Disposable request = each.subscribe(null, e -> signals.incrementAndGet());
         request.dispose();
       }

@@ -146,7 +146,7 @@ class NodeTimeTest {
       @Override
       public void onDeadline(Context context) {}
     }
-    Logger logger = (Logger) LoggerFactory.getLogger(Applier.class);
+    Logger logger = (Logger) LoggerFactory.getLogger(Applier.class.getPackageName());
     Level level = logger.getLevel();
     appender.start();
     logger.setLevel(Level.WARN);

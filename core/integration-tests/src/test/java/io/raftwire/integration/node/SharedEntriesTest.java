@@ -209,6 +209,7 @@ class SharedEntriesTest extends ClusterFixture {
     get(Flux.fromIterable(results).map(Mono::fromFuture).flatMap(Function.identity()).then());
 
     await(() -> count(1, Event.SNAPSHOT_TAKEN) > 0);
-    assertThat(node.status().appliedIndex()).isLessThan(10);
+    long first = get(node.log().read(1, 1)).getFirst().getIndex();
+    assertThat(node.status().appliedIndex()).isLessThan(first + 9);
   }
 }

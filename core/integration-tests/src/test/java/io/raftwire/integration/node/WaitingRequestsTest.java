@@ -14,6 +14,7 @@ import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupService;
 import io.raftwire.integration.testkit.HostFixture;
 import io.raftwire.raft.client.Codec;
+import io.raftwire.testkit.GroupRequests;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Queue;
@@ -40,13 +41,13 @@ class WaitingRequestsTest extends HostFixture {
     settings = builder -> builder.requestTimeout(Duration.ofHours(1)).clientPort(clientPort);
     start(1);
     create(1, 1);
-    GroupRequest locate = GroupRequest.of(GroupRequest.Kind.LOCATE, 0, ByteString.EMPTY);
+    GroupRequest locate = GroupRequests.of(GroupRequest.Kind.LOCATE, 0, ByteString.EMPTY);
 
     // A watch that has emitted a value does not wait, and must not keep a place.
     ByteString query = Codec.LONG.encode(1L);
     AtomicBoolean watching = new AtomicBoolean();
     port.get()
-        .exchange(GroupRequest.of(GroupRequest.Kind.WATCH, 0, query))
+        .exchange(GroupRequests.of(GroupRequest.Kind.WATCH, 0, query))
         .subscribe(value -> watching.set(value.isOk()));
     await(watching::get);
 

@@ -24,6 +24,7 @@ import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.Queryable;
 import io.raftwire.raft.node.SimpleStateMachine;
 import io.raftwire.testing.MemoryNetwork;
+import io.raftwire.testkit.GroupRequests;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -150,7 +151,7 @@ class WaitingTest {
   }
 
   private Flux<GroupResponse> exchange(PeerUrl url, GroupRequest request) {
-    boolean take = request.body().toStringUtf8().equals("take");
+    boolean take = GroupRequests.body(request).toStringUtf8().equals("take");
     return Objects.requireNonNull(ports.get(url))
         .exchange(request)
         .concatMap(

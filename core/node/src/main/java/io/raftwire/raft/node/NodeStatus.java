@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param readyToLead whether it is the leader, has applied all entries of earlier terms, and does
  *     not lead merely as a last resort with {@linkplain RaftNodeBuilder#priority priority} 0
  * @param members the configuration in effect on this node
+ * @param comparison when its state was last compared with those of the others, and the outcome
  */
 public record NodeStatus(
     RaftRole role,
@@ -32,7 +33,8 @@ public record NodeStatus(
     long appliedIndex,
     Condition condition,
     boolean readyToLead,
-    Members members) {
+    Members members,
+    StateComparison comparison) {
 
   /**
    * Only Raftwire creates instances.
@@ -59,6 +61,8 @@ public record NodeStatus(
      * not ready while any of its Raft threads is stalled.
      */
     STALLED("a Raft thread is stalled"),
+    /** Its state differs from a majority's; see {@link StateMachine#stateDigest}. */
+    STATE_DIFFERS("state differs"),
     /** It has no contact with a leader that has a quorum, or it is not running. */
     NO_LEADER("no leader"),
     /**
@@ -72,7 +76,8 @@ public record NodeStatus(
      */
     NO_DISK_SPACE("short of disk space"),
     /**
-     * It does not apply what the leader commits within two election timeouts, or its disk hangs.
+     * It does not apply what the leader commits within two election timeouts, or its disk hangs. Or
+     * its state has yet to be compared after its start.
      */
     LAGGING("lagging"),
     /** It is a learner that is meant to vote. */

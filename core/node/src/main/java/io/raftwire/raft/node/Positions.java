@@ -9,8 +9,9 @@ package io.raftwire.raft.node;
  * the entry at index 7 has three commands, their positions are 6,998, 6,999 and 7,000. The last or
  * only command of an entry, and a deadline, always have the position {@link #of of(index)}.
  *
- * <p>A restored or forced cluster skips billions of indexes, so that it uses no position of the
- * former cluster.
+ * <p>Each new cluster skips billions of indexes, so that it uses no position of a former one. That
+ * holds whether it was founded, restored or forced. A cluster with a founder of release 0.2.0
+ * begins at index 1, and so may a group that is created while such a host runs.
  *
  * <p>A state machine only needs {@link StateMachine.Context#position}. This class is for code that
  * also uses an index, as in {@code node.awaitApplied(Positions.entryIndex(position))}.
@@ -28,9 +29,9 @@ package io.raftwire.raft.node;
  * <ul>
  *   <li>The surviving commands keep their positions in the state. The new log starts after them, so
  *       a feed fails with a {@code CompactedException} for each former position.
- *   <li>Two clusters that are founded from the same data start at random indexes, and either may be
- *       ahead. If each has a million entries, the chance that their positions overlap is about one
- *       in 70,000.
+ *   <li>Two clusters that are founded empty or from the same data start at random indexes, and
+ *       either may be ahead. If each has a million entries, the chance that their positions overlap
+ *       is about one in 70,000.
  *   <li>Positions stay below 2^53, and so are exact in JavaScript, for at least 60 successive
  *       restores or forces.
  *   <li>The first start of a forced member applies its whole log and takes a snapshot, which needs

@@ -154,6 +154,19 @@ public interface RaftNode<C, R extends @Nullable Object, S extends StateMachine<
   Mono<Void> resetTime();
 
   /**
+   * Declares this member's present state to be the right one, whatever the majority has. <b>Each
+   * member with another state then serves nothing,</b> until it has this one. Use it after a
+   * deliberate change that a replay shows, or if no majority agrees; see {@link
+   * StateMachine#stateDigest}. The members that have this state take a snapshot and discard their
+   * logs, so that a rebuilt member copies it. Their feeds lose their history.
+   *
+   * @return completes when the leader has applied the decision. Fails with a {@link
+   *     RequestException} if there is no leader, or if this member has no digest.
+   */
+  @CheckReturnValue
+  Mono<Void> acceptState();
+
+  /**
    * Returns the operations on the cluster's members. On a {@code RaftHost}, only the leadership can
    * be transferred here, because the host's methods place the replicas.
    */

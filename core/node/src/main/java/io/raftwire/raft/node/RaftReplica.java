@@ -324,7 +324,7 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    * position on, and then each new one. <b>It emits each once and in order, or it fails.</b> They
    * are read from the log on demand, so they have no results. The positions, terms and times are
    * the same on every member, so a subscriber can resume on any. The feed of a {@link RaftGroup}
-   * does that by itself.
+   * does that by itself. A member gets the commands that it lacks from the others.
    *
    * <p>A member keeps the commands of its {@linkplain AbstractRaftBuilder#feedRetention retention},
    * also across restarts, but at most about 16 million. Within {@code maxLogBytes}, it also keeps
@@ -333,12 +333,13 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    * timed out, it has none up to the last one that a {@link DurableStateMachine} had stored since
    * its last checkpoint.
    *
-   * @param fromPosition at least 1; the position of the last command that was processed, or that of
-   *     {@link #readWithPosition}, plus one; or {@link SlowSubscriberException#resumePosition}
-   * @return never completes. Fails with a {@link CompactedException} if this member no longer has
-   *     the next command, or if the position is from another cluster, as after a restore or a
-   *     force; start again with {@link #readWithPosition}. Fails with a {@link RequestException}
-   *     like a {@link #watch}, so it is not silent on a member that has lost its cluster.
+   * @param fromPosition 1 for the start; the position of the last command that was processed, or
+   *     that of {@link #readWithPosition}, plus one; or {@link
+   *     SlowSubscriberException#resumePosition}
+   * @return never completes. Fails with a {@link CompactedException} if no member has the next
+   *     command any more, or if the position is from another cluster; start again with {@link
+   *     #readWithPosition}. Fails with a {@link RequestException} like a {@link #watch}, so it is
+   *     not silent on a member that has lost its cluster.
    * @throws IllegalArgumentException if the position is below 1, or is {@link Long#MAX_VALUE}
    */
   @CheckReturnValue

@@ -3,13 +3,16 @@
 package io.raftwire.raft.node;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.InternalApi;
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.StateDigest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +21,9 @@ import org.jspecify.annotations.Nullable;
  * up to some megabytes.
  *
  * <p>A decoded state must behave like the encoded one. A snapshot that the codec cannot decode
- * fails, so that it never replaces the log.
+ * fails, so that it never replaces the log. So does the node's start, if the codec cannot encode
+ * and decode the initial state. Members compare their states if the codec has a {@linkplain
+ * Codec#digest digest}, as that of {@code Json.state} does.
  *
  * @param <C> the command type
  * @param <R> the result type
@@ -47,6 +52,21 @@ public abstract class SimpleStateMachine<C, R extends @Nullable Object, T>
   }
 
   // The methods are not final, or a framework's proxy would run them on its own empty fields.
+  @Override
+  public Optional<StateDigest> stateDigest() throws IOException {
+    return codec.digest(state);
+  }
+
+  /**
+   * Throws unless the codec can encode and decode the state.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public void checkCodec() throws IOException {
+    Objects.requireNonNull(codec.decode(codec.encode(state)), "the decoded state");
+  }
+
   @Override
   public SnapshotWriter snapshot() throws IOException {
     ByteString captured = codec.encode(state);

@@ -3,9 +3,12 @@
 package io.raftwire.raft.node;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
 import io.raftwire.TransportFactory;
+import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupResponse;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.node.internal.concurrent.Termination;
 import io.raftwire.raft.node.internal.control.BackupTask;
@@ -18,6 +21,7 @@ import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.runtime.Arguments;
 import io.raftwire.raft.node.internal.runtime.HostConfig;
 import io.raftwire.raft.node.internal.serve.AdminService;
+import io.raftwire.raft.node.internal.serve.FeedRelay;
 import io.raftwire.raft.node.internal.serve.GroupAccess;
 import io.raftwire.raft.node.internal.serve.PrincipalService;
 import io.raftwire.raft.node.internal.startup.Recovery;
@@ -29,6 +33,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -44,6 +49,7 @@ final class SingleGroupHost<C, R extends @Nullable Object, S extends StateMachin
   private final boolean force;
   private final DefaultRaftNode<C, R, S> node;
   private final GroupAccess access;
+  private final FeedRelay relay;
 
   /** Creates a host that is not started, given whether a foreign member forces its cluster. */
   SingleGroupHost(NodeSpec<C, R, S> spec, TransportFactory factory, boolean force) {
@@ -53,7 +59,7 @@ final class SingleGroupHost<C, R extends @Nullable Object, S extends StateMachin
     host = new ReplicaRuntime(config, this, 1, spec.node().remedy());
 
     Function<ByteString, Flux<ByteString>> control =
-        spec.discovers() ? new AdminService(host, null, this::backup).around(host::control) : null;
+        spec.discovers() ? new AdminService(host, null, this::backup).around(this::control) : null;
     transport =
         new MemberTransport(config, factory, control, spec.discovers() ? host.monitor() : null);
     replica = host.newReplica(spec, transport, why -> Mono.empty());
@@ -62,6 +68,12 @@ final class SingleGroupHost<C, R extends @Nullable Object, S extends StateMachin
     node =
         new DefaultRaftNode<>(
             spec, replica, host, () -> access.handle(DataDirectory.DEFAULT_GROUP, spec.codecs()));
+    relay = new FeedRelay(node, transport, host.monitor());
+  }
+
+  private Publisher<ByteString> control(ByteString request) {
+    Flux<ByteString> page = relay.respond(request);
+    return page != null ? page : host.control(request);
   }
 
   /** Returns the node of a cluster of Raftwire nodes. */
@@ -154,6 +166,24 @@ final class SingleGroupHost<C, R extends @Nullable Object, S extends StateMachin
     @Override
     public boolean isCutOff() {
       return node.status().leader().isEmpty();
+    }
+
+    @Override
+    public List<PeerUrl> remoteUrls(GroupRequest request, long leader) {
+      // No member lacks the next command.
+      return request instanceof GroupRequest.Feed feed && feed.position() > 0
+          ? relay.urls()
+          : List.of();
+    }
+
+    @Override
+    public boolean hasDownReplica(long group) {
+      return spec.discovers() && relay.hasDownMember();
+    }
+
+    @Override
+    public Flux<GroupResponse> forward(PeerUrl url, GroupRequest request) {
+      return relay.forward(url, request);
     }
   }
 }

@@ -4,6 +4,7 @@ package io.raftwire.raft.node;
 
 import io.raftwire.raft.client.Applied;
 import io.raftwire.raft.client.CommandRejectedException;
+import io.raftwire.raft.client.StateDigest;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
@@ -29,7 +30,8 @@ public interface StateMachine<C, R extends @Nullable Object> extends Applied.Mir
 
   /**
    * Applies a committed command. It must be deterministic: the same commands in the same order give
-   * the same state and results on all members.
+   * the same state and results on all members. That includes members of the next release, and its
+   * replay of the log; see {@link #rulesVersion}.
    *
    * @return the result for the proposer; null completes its {@code Mono} empty. It must not change
    *     afterwards, so return a copy of any mutable state: the proposer reads it on another thread,
@@ -84,6 +86,51 @@ public interface StateMachine<C, R extends @Nullable Object> extends Applied.Mir
   default void flush() throws Exception {}
 
   /**
+   * Returns the latest version of the rules that this class has; by default 0. Raise it in each
+   * release whose {@link #apply} or {@link #onDeadline} does something else with the same call, and
+   * keep the old behavior for a lower {@link Context#rulesVersion}:
+   *
+   * <pre>{@code
+   * int attempts = context.rulesVersion() >= 2 ? 5 : 3;
+   * }</pre>
+   *
+   * <p>The leader puts a version into force once all voters and learners run with at least that
+   * one. From then on, a member with a lower version stops, and names the one that it needs. So a
+   * release that raises it cannot be rolled back once all members have run it.
+   *
+   * <p>It is independent of the {@linkplain AbstractRaftBuilder#applicationVersion application
+   * version}, which concerns new kinds of commands. It must be constant.
+   *
+   * @return at least 0
+   */
+  default int rulesVersion() {
+    return 0;
+  }
+
+  /**
+   * Returns a digest of all that {@link #apply} and {@link #onDeadline} have changed; by default
+   * none, so that this member is not compared. A {@link SimpleStateMachine} with a JSON codec has
+   * one. A large state should keep the sum of its elements' hashes up to date, like the sample
+   * {@code RocksStore}.
+   *
+   * <p><b>A member whose state differs from one on which a majority has agreed serves nothing.</b>
+   * It is not ready, fails requests with {@code NOT_RUNNING}, gives up the leadership, and provides
+   * no snapshot and no backup. It still votes and applies the log. If no majority agrees, all keep
+   * serving. {@link NodeStatus#comparison} reports both cases.
+   *
+   * <p>All members call this method at the same position, after {@link #flush}. That happens ten
+   * election timeouts after a change, and at most ten seconds after it. Commands wait for the call,
+   * so the next one follows no sooner than a hundred times its duration. A start causes further
+   * calls, and the member holds back its commands and linearizable reads until it is compared. If
+   * too few others have a digest, it waits for four election timeouts.
+   *
+   * @throws Exception is logged, and leaves this member out of one comparison
+   */
+  default Optional<StateDigest> stateDigest() throws Exception {
+    return Optional.empty();
+  }
+
+  /**
    * Captures the current state, quickly: commands wait for this method, but not for the writer.
    *
    * @return a writer of the state as it is now, unaffected by later commands and restores
@@ -103,10 +150,18 @@ public interface StateMachine<C, R extends @Nullable Object> extends Applied.Mir
   /**
    * Repeats a call of another instance, and flushes it; see {@link Applied#replay}. The node never
    * calls this method, and there is no reason to override it.
+   *
+   * @throws IllegalStateException if this instance lacks the call's rules
    */
   @Override
   default void mirror(Applied<? extends C, ?> call) throws Exception {
-    Context context = new Context(call.position(), call.term(), call.time(), false);
+    if (call.rulesVersion() > rulesVersion()) {
+      throw new IllegalStateException(
+          "the mirror has the rules version %d (expected: at least %d, that of position %d)"
+              .formatted(rulesVersion(), call.rulesVersion(), call.position()));
+    }
+    Context context =
+        new Context(call.position(), call.term(), call.time(), false, call.rulesVersion());
     if (call.command().isPresent()) {
       apply(call.command().get(), context);
     } else {
@@ -138,8 +193,17 @@ public interface StateMachine<C, R extends @Nullable Object> extends Applied.Mir
    * @param time its time, in whole milliseconds; {@link Instant#EPOCH} in a foreign cluster
    * @param awaited whether a caller on this member waits for the result. It differs between
    *     members, so it must not affect the state.
+   * @param rulesVersion the version of the {@linkplain StateMachine#rulesVersion rules} in force.
+   *     It is the same on every member and in every replay, and never falls. A new group starts
+   *     with that of its members if all of them run. It is 0 in a foreign cluster.
    */
-  record Context(long position, long term, Instant time, boolean awaited) {}
+  record Context(long position, long term, Instant time, boolean awaited, int rulesVersion) {
+
+    /** Creates a context with the rules version 0, for example in a unit test. */
+    public Context(long position, long term, Instant time, boolean awaited) {
+      this(position, term, time, awaited, 0);
+    }
+  }
 
   /**
    * Writes a captured state on the snapshot thread, while commands continue to be applied.

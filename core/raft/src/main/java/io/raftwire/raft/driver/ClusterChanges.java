@@ -42,8 +42,8 @@ public final class ClusterChanges {
   }
 
   /**
-   * Gives a member new URLs. If a majority has moved, this change cannot commit, so pass the new
-   * URLs to {@link RaftDriver.Builder#peerUrls} on each member.
+   * Gives a member new URLs, which no other member may have. If a majority has moved, this change
+   * cannot commit, so pass the new URLs to {@link RaftDriver.Builder#peerUrls} on each member.
    */
   public static ConfChange update(MemberId id, PeerUrls urls) {
     return change(ConfChangeUpdateNode, id, urls.toString());

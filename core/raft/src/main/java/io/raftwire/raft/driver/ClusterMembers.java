@@ -10,6 +10,7 @@ import io.raftwire.CheckReturnValue;
 import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.Peer;
+import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
 import io.raftwire.raft.internal.quorum.Changer;
@@ -18,6 +19,7 @@ import io.raftwire.raft.internal.quorum.IdSet;
 import io.raftwire.raftpb.ConfChangeSingle;
 import io.raftwire.raftpb.ConfChangeV2;
 import io.raftwire.raftpb.SnapshotMetadata;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -214,6 +216,30 @@ public final class ClusterMembers {
             known == null || known.equals(proposed.getOrDefault(id, known)),
             id,
             "a new id, or the URLs " + known);
+      }
+    }
+    checkUrls(change, proposed);
+  }
+
+  // Only new URLs count, so that members that share one already can still be changed.
+  private void checkUrls(ConfChangeV2 change, Map<MemberId, PeerUrls> proposed) {
+    Map<MemberId, PeerUrls> next = new TreeMap<>(urls);
+    change.getChangesList().stream()
+        .filter(single -> single.getType() == ConfChangeRemoveNode)
+        .forEach(single -> next.remove(MemberId.of(single.getNodeId())));
+    next.putAll(proposed);
+    for (Map.Entry<MemberId, PeerUrls> member : proposed.entrySet()) {
+      MemberId id = member.getKey();
+      List<PeerUrl> added = new ArrayList<>(member.getValue().urls());
+      urls(id).ifPresent(known -> added.removeAll(known.urls()));
+      for (PeerUrl url : added) {
+        next.forEach(
+            (other, its) ->
+                require(
+                    other.equals(id) || !its.urls().contains(url),
+                    id,
+                    "a free URL, but %s belongs to member %s; move or remove that one first"
+                        .formatted(url, other)));
       }
     }
   }

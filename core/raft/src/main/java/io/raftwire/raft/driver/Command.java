@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class Command<C, R> {
 
   private final long index;
+  private final long position;
   private final C value;
   private final Consumer<@Nullable R> caller;
 
@@ -24,18 +25,29 @@ public final class Command<C, R> {
    * @hidden
    */
   @InternalApi
-  public Command(long index, C value, Consumer<@Nullable R> caller) {
+  public Command(long index, long position, C value, Consumer<@Nullable R> caller) {
     this.index = index;
+    this.position = position;
     this.value = value;
     this.caller = caller;
   }
 
   /**
    * Returns the unsigned index of its entry. Several commands may share one, and are then in the
-   * same call. A durable state skips a command if it has applied this index.
+   * same call, so use {@link #position} as an id. A durable state skips a command if it has applied
+   * this index.
    */
   public long index() {
     return index;
+  }
+
+  /**
+   * Returns a number that only this command has, so it can serve as an id. It is positive,
+   * increases with gaps, and is the same on every member and in every replay. A forced cluster may
+   * reuse the positions of the commands that it has lost.
+   */
+  public long position() {
+    return position;
   }
 
   /** Returns what the decoder has made of the command. */

@@ -139,10 +139,13 @@ public final class RaftDriver implements Raft {
    * and subscribes to the stages. After their termination, a failed start or a cancellation, it
    * closes this driver, the transport and that storage, in this order. Those cannot run again.
    *
-   * @param stages the pipeline, which has {@linkplain #bind bound} the transport. It must terminate
-   *     with the driver, so put other work and error handlers outside of it.
-   * @return terminates as the stages do, once all parts are closed. A second subscriber gets an
-   *     {@link IllegalStateException}.
+   * <p>After a stop, a close or a failure of the driver, the pipeline is cancelled as soon as the
+   * driver's own stages have terminated. So it may have further stages, such as a timer. Append
+   * asynchronous cleanup and error handlers to the returned {@code Mono} instead.
+   *
+   * @param stages the pipeline, which has {@linkplain #bind bound} the transport
+   * @return terminates as the stages do, or else as the driver has, once all parts are closed. A
+   *     second subscriber gets an {@link IllegalStateException}.
    */
   @CheckReturnValue
   public Mono<Void> run(RaftTransport transport, Mono<Void> stages) {
@@ -295,8 +298,9 @@ public final class RaftDriver implements Raft {
    *
    * @return as {@link #propose}. The change has succeeded when {@link #members} shows it. Fails
    *     with an {@link IllegalArgumentException} if the members that this one knows do not allow
-   *     it, as with the removal of the last voter or the return of a removed id. Fails with an
-   *     {@link IllegalStateException} that names the remedy if it would lose the quorum.
+   *     it, as with the removal of the last voter, the return of a removed id, or a URL that
+   *     another member has. Fails with an {@link IllegalStateException} that names the remedy if it
+   *     would lose the quorum.
    */
   @CheckReturnValue
   public Mono<Void> proposeConfChange(ConfChange change) {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftwire.MemberId;
+import io.raftwire.PeerUrls;
 import io.raftwire.raft.ConfChanges;
 import io.raftwire.raft.driver.VirtualCluster.Member;
 import io.raftwire.raftpb.ConfChange;
@@ -145,6 +146,69 @@ class ClusterMembersTest {
         leader, ConfChange.newBuilder().setNodeId(4).setContext(DATA).build(), "peer URL");
     assertThat(leader.storage.lastIndex()).isEqualTo(lastIndex);
     assertThat(leader.running).isNotDone();
+  }
+
+  @Test
+  void aUrlOfAnotherMemberIsRefusedBeforeTheLog() {
+    Member leader = cluster.elect(3);
+    change(leader, ClusterChanges.addLearner(FIVE, url(5)));
+    long lastIndex = leader.storage.lastIndex();
+    PeerUrls overlapping = PeerUrls.parse(url(9) + "," + url(2));
+    String taken = url(2) + " belongs to member 2";
+
+    for (Member member : List.of(leader, cluster.get(3))) {
+      assertRefused(member, ClusterChanges.update(THREE, url(2)), taken);
+      assertRefused(member, ClusterChanges.update(THREE, overlapping), taken);
+      assertRefused(member, ClusterChanges.addLearner(FOUR, url(2)), taken);
+      assertRefused(member, ClusterChanges.addVoter(FOUR, overlapping), taken);
+      assertRefused(member, ClusterChanges.update(THREE, url(5)), "belongs to member 5");
+    }
+    ConfChangeV2 both =
+        ClusterChanges.joint(
+            ClusterChanges.addLearner(FOUR, url(9)), ClusterChanges.update(THREE, url(9)));
+    StepVerifier.create(leader.raft.proposeConfChange(both))
+        .verifyError(IllegalArgumentException.class);
+    assertThat(leader.storage.lastIndex()).isEqualTo(lastIndex);
+  }
+
+  @Test
+  void ofTwoConcurrentChangesOnlyOneGetsAUrl() {
+    Member leader = cluster.elect(3);
+    cluster.all().forEach(member -> member.beforeSave = member.delay(100));
+    cluster.get(2).raft.proposeConfChange(ClusterChanges.addLearner(FOUR, url(9))).toFuture();
+    cluster.get(3).raft.proposeConfChange(ClusterChanges.addLearner(FIVE, url(9))).toFuture();
+    cluster.pass(3_000);
+    assertThat(leader.members().learners()).containsExactly(FOUR);
+  }
+
+  @Test
+  void aJointChangeMayPassOnAUrl() {
+    Member leader = cluster.elect(3);
+    MemberId two = MemberId.of(2);
+    ConfChangeV2 swap =
+        ClusterChanges.joint(
+            ClusterChanges.update(two, url(3)), ClusterChanges.update(THREE, url(2)));
+    leader.raft.proposeConfChange(swap).block();
+    cluster.pass(1_000);
+    ConfChangeV2 replace =
+        ClusterChanges.joint(ClusterChanges.addLearner(FOUR, url(2)), ClusterChanges.remove(THREE));
+    leader.raft.proposeConfChange(replace).block();
+    cluster.pass(1_000);
+
+    assertThat(leader.members().urls(two)).contains(url(3));
+    assertThat(leader.members().urls(FOUR)).contains(url(2));
+  }
+
+  @Test
+  void aSharedUrlInTheLogIsAppliedAndCanBeRepaired() {
+    ConfChangeV2 shared = ConfChanges.toV2(ClusterChanges.update(THREE, url(2)));
+    ClusterMembers members = cluster.elect(3).members().apply(shared);
+    assertThat(members.urls(THREE)).contains(url(2));
+
+    members.check(shared);
+    members.check(ConfChanges.toV2(ClusterChanges.addLearner(FOUR, url(4))));
+    members.check(ConfChanges.toV2(ClusterChanges.update(THREE, url(3))));
+    members.check(ConfChanges.toV2(ClusterChanges.remove(THREE)));
   }
 
   @Test

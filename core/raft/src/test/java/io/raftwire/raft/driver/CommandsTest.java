@@ -95,6 +95,25 @@ class CommandsTest {
   }
 
   @Test
+  void eachCommandHasItsOwnPositionOnAllMembersAndInAReplay() {
+    Member leader = cluster.elect(3);
+    Member follower = cluster.get(2);
+    proposeAll(follower, 3_000, "");
+    List<Long> positions = List.copyOf(leader.positions);
+
+    assertThat(leader.storage.lastIndex()).isLessThan(1_000);
+    assertThat(positions).hasSize(3_000).doesNotHaveDuplicates().isSorted();
+    assertThat(positions.getLast()).isEqualTo(1000 * leader.storage.lastIndex());
+    assertThat(follower.positions).isEqualTo(positions);
+
+    follower.stop();
+    follower.positions.clear();
+    follower.start();
+    cluster.pass(1_000);
+    assertThat(follower.positions).isEqualTo(positions);
+  }
+
+  @Test
   void anEntryIsBoundedInBytes() {
     Member leader = cluster.elect(1);
     proposeAll(leader, 100, "");

@@ -132,6 +132,7 @@ final class VirtualCluster {
     RaftDriver raft;
     Commands<String, Long> commands;
     final List<String> values = new ArrayList<>();
+    final List<Long> positions = new ArrayList<>();
     CompletableFuture<Void> running;
     Commands.Decoder<String> decoder = ByteString::toStringUtf8;
     long count;
@@ -203,6 +204,7 @@ final class VirtualCluster {
       } else {
         for (Command<String, Long> command : commands.in(work)) {
           values.add(command.value());
+          positions.add(command.position());
           command.complete(++count);
         }
       }

@@ -12,13 +12,18 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** The further requests of a {@link RaftGroup}, whose failures are error signals too. */
-abstract class GroupContract extends ProposeContract {
+abstract class GroupContract extends ProposeAllContract {
 
   abstract RaftGroup<Long, Long, Long, Long> group(MemberId via);
 
   @Override
   final Mono<Long> propose(MemberId via, long amount) {
     return group(via).propose(amount);
+  }
+
+  @Override
+  final Flux<Long> proposeAll(Flux<Long> amounts) {
+    return group(FIRST).proposeAll(amounts);
   }
 
   @Test

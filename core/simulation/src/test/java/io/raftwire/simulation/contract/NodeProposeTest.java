@@ -4,9 +4,10 @@ package io.raftwire.simulation.contract;
 
 import io.raftwire.MemberId;
 import io.raftwire.simulation.contract.Machines.Machine;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-class NodeProposeTest extends ProposeContract {
+class NodeProposeTest extends ProposeAllContract {
 
   private final Nodes nodes = new Nodes();
 
@@ -28,5 +29,10 @@ class NodeProposeTest extends ProposeContract {
   @Override
   Mono<Long> propose(MemberId via, long amount) {
     return nodes.get(via).propose(amount);
+  }
+
+  @Override
+  Flux<Long> proposeAll(Flux<Long> amounts) {
+    return nodes.get(FIRST).proposeAll(amounts);
   }
 }

@@ -274,6 +274,24 @@ public final class AdminTool {
   }
 
   @Command(
+      name = "accept-state",
+      description = {
+        "Declare the state of the member at the URL to be the right one; on a host, in all of its groups whose states differ.",
+        "%nGive only that member's URL; see core/docs/runbooks-node.md#members-differ."
+      })
+  void acceptState(@Mixin Connection to) throws IOException {
+    // The first member that responds would otherwise decide.
+    to.requireOneUrl();
+    RaftAdmin admin = to.groups.isEmpty() ? to.process() : to.member();
+    terminal.confirm(
+        "The state of "
+            + admin.id()
+            + " becomes the right one. Each member with another state then serves nothing, until it has this one.");
+    terminal.await("comparing the states", admin.acceptState());
+    terminal.done("The state of " + admin.id() + " is the agreed one.", Terminal.object());
+  }
+
+  @Command(
       description = {
         "Download and verify a backup; on a host, of all groups of all hosts. Needs a quorum.",
         "%nThe file gets its name only after it is verified, so a failed or interrupted backup replaces nothing, and you can repeat it. A member serves two backups at a time, and needs no disk space for them.",

@@ -45,7 +45,7 @@ final class Connection {
       split = ",",
       paramLabel = "GROUP",
       description =
-          "On a host, the group for status, member list, transfer-leadership, reset-time or snapshot; for backup, any number of groups.")
+          "On a host, the group for status, member list, transfer-leadership, reset-time, accept-state or snapshot; for backup, any number of groups.")
   List<Long> groups = new ArrayList<>();
 
   @Mixin TlsOptions security = new TlsOptions();
@@ -68,6 +68,12 @@ final class Connection {
             e -> new RaftwireException(e.getMessage() + "; " + TlsOptions.REMEDY, e))
         .blockOptional()
         .orElseThrow();
+  }
+
+  void requireOneUrl() {
+    if (Objects.requireNonNull(urls).urls().size() > 1) {
+      throw new IllegalArgumentException("--url: " + urls + " (expected: one, for this command)");
+    }
   }
 
   // Such a URL is the operator's statement that the network is trusted.

@@ -13,8 +13,10 @@ import io.raftwire.raft.catalog.Placement;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.BackupInfo;
 import io.raftwire.raft.node.Member;
+import io.raftwire.raft.node.StateComparison;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -61,6 +63,7 @@ final class Reports {
                 "lastContactMs", member.status().lastContact().map(Duration::toMillis).orElse(null))
             .put("commitIndex", member.own().map(GroupStatus.OwnState::commitIndex).orElse(null))
             .put("appliedIndex", member.own().map(GroupStatus.OwnState::appliedIndex).orElse(null))
+            .put("compared", member.own().map(own -> compared(own.comparison())).orElse(null))
             .put(
                 "reason",
                 member
@@ -71,6 +74,15 @@ final class Reports {
       }
     }
     return result;
+  }
+
+  private static String compared(StateComparison comparison) {
+    return comparison.outcome() == StateComparison.Outcome.NO_DIGEST
+        ? "no digest"
+        : comparison
+            .comparedAt()
+            .map(time -> time.truncatedTo(ChronoUnit.SECONDS).toString())
+            .orElse("not yet");
   }
 
   private static String state(GroupStatus status) {

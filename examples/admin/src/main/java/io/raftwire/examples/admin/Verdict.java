@@ -11,6 +11,7 @@ import io.raftwire.raft.catalog.Move;
 import io.raftwire.raft.catalog.Placement;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.ClusterStatus;
+import io.raftwire.raft.node.StateComparison;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 final class Verdict {
 
   static final String REFUSING = "cannot authenticate";
+
+  private static final int MAX_DESCRIBED_GROUPS = 3;
 
   private Verdict() {}
 
@@ -180,7 +183,11 @@ final class Verdict {
       return List.of(name + " is down, or does not respond at " + member.urls());
     }
     List<String> problems = new ArrayList<>();
-    if (!own.ready()) {
+    if (own.comparison().needsOperator()) {
+      problems.add(ofState(name, own.comparison()));
+    }
+    problems.addAll(ofDivergedGroups(name, own.divergedGroups()));
+    if (!own.ready() && own.comparison().outcome() != StateComparison.Outcome.DIFFERS) {
       problems.add(
           name + " is not ready: " + (own.reason().isEmpty() ? "not running" : own.reason()));
     }
@@ -209,6 +216,33 @@ final class Verdict {
       problems.add(
           "the replicated time on %s is %s ms ahead; once the clocks are right, run reset-time"
               .formatted(name, own.timeAheadMillis().getAsLong()));
+    }
+    return problems;
+  }
+
+  private static String ofState(String name, StateComparison comparison) {
+    String problem =
+        comparison.outcome() == StateComparison.Outcome.DIFFERS
+            ? " serves nothing, because its state differs from the majority's"
+            : " serves, but the members' states differ and no majority agrees";
+    long agreed = comparison.agreedPosition();
+    return "%s%s; %s; see core/docs/runbooks-node.md#members-differ"
+        .formatted(
+            name,
+            problem,
+            agreed == 0 ? "it has never agreed" : "it last agreed at position " + agreed);
+  }
+
+  private static List<String> ofDivergedGroups(String host, Map<Long, StateComparison> groups) {
+    List<String> problems = new ArrayList<>();
+    groups.entrySet().stream()
+        .limit(MAX_DESCRIBED_GROUPS)
+        .forEach(
+            one -> problems.add(ofState("group " + one.getKey() + " on " + host, one.getValue())));
+    List<Long> further = groups.keySet().stream().skip(MAX_DESCRIBED_GROUPS).toList();
+    if (!further.isEmpty()) {
+      problems.add(
+          "further groups whose states differ on " + host + ": " + Terminal.shorten(further));
     }
     return problems;
   }

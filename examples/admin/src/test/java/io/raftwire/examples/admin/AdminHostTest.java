@@ -67,6 +67,36 @@ class AdminHostTest {
         .blockLast(Lab.PATIENCE);
   }
 
+  @Test
+  void aReplicaThatDiffersIsNamedAndThenRebuiltOrAccepted(@TempDir Path root) throws Exception {
+    try (Lab lab = new Lab(root, false)) {
+      deploy(lab, 1, 2, 3);
+      create(7, 9, 1, 2, 3);
+      for (long group : List.of(7L, 8L)) {
+        node(3, group).read(sum -> sum.sum += 100).block(Lab.PATIENCE);
+        node(1, group).propose(1L).block(Lab.PATIENCE);
+      }
+
+      Lab.await(
+          () -> lab.run("", "status", "@1").out().contains("group 8 on host 3 serves nothing"));
+      Lab.await(
+          () -> lab.run("", "status", "@1").out().contains("group 7 on host 3 serves nothing"));
+      assertThat(host(3).isReady()).isTrue();
+      assertThat(node(3, 9).read(sum -> sum.sum).block(Lab.PATIENCE)).isEqualTo(9);
+      assertThat(host(3).group(7).propose(0L).block(Lab.PATIENCE)).isEqualTo(8);
+
+      lab.ok("group", "remove-replica", "--yes", "@1", 7, lab.url(3));
+      lab.ok("group", "add-replica", "@1", 7, lab.url(3));
+      lab.ok("group", "unpin", "@1", 7);
+      assertThat(node(3, 7).read(sum -> sum.sum).block(Lab.PATIENCE)).isEqualTo(8);
+
+      assertThat(lab.fails(1, "accept-state", "--yes", "@1")).contains("none has diverged");
+      lab.ok("accept-state", "--yes", "@3");
+      Lab.await(() -> node(3, 8).status().ready() && !node(1, 8).status().ready());
+      assertThat(host(1).group(8).propose(0L).block(Lab.PATIENCE)).isEqualTo(109);
+    }
+  }
+
   private void awaitVoters(int host, long group, long... expected) {
     Lab.await(
         () -> {

@@ -16,6 +16,7 @@ import io.raftwire.http.tls.PeerTls;
 import io.raftwire.raft.admin.RaftAdmin;
 import io.raftwire.raft.admin.RaftFiles;
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.StateDigest;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.host.RaftHostBuilder;
 import io.raftwire.raft.node.RaftNode;
@@ -35,6 +36,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -68,6 +70,11 @@ final class Lab implements AutoCloseable {
     public Long apply(Long number, Context context) {
       sum = Math.addExact(sum, number);
       return sum;
+    }
+
+    @Override
+    public Optional<StateDigest> stateDigest() {
+      return Optional.of(StateDigest.of(sum));
     }
 
     @Override

@@ -71,12 +71,16 @@ class OperationsGuideTest {
   void theRunbooksForNodesWorkAsWritten() throws Exception {
     String page = RunbookStep.page("runbooks-node.md");
     List<RunbookStep> steps = new ArrayList<>(RunbookStep.in(page));
-    // The log has this index only until the first force.
-    String dump = "raftwire-admin dump --from 5 --to 5 counter-1\n";
+    String dump = "raftwire-admin dump --from 52113900405 --to 52113900405 counter-1\n";
     assertThat(page).contains(dump);
-    steps.add(1, new RunbookStep(dump, List.of()));
+    // Each cluster has indexes of its own.
+    String index =
+        "index=$(raftwire-admin dump counter-1 | sed -n 's/^index \\([0-9]*\\) .*/\\1/p' | tail -1)\n";
+    steps.add(1, new RunbookStep(index + dump.replace("52113900405", "$index"), List.of()));
 
-    assertThat(runInBash("nodes.sh", steps)).contains("index 5  term", "Removed member");
+    assertThat(runInBash("nodes.sh", steps))
+        .containsPattern("index \\d+  term")
+        .contains("Removed member");
   }
 
   @Test

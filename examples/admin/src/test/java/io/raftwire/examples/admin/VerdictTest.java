@@ -15,6 +15,7 @@ import io.raftwire.raft.catalog.Move;
 import io.raftwire.raft.catalog.Placement;
 import io.raftwire.raft.node.ClusterStatus.MemberRole;
 import io.raftwire.raft.node.ClusterStatus.MemberStatus;
+import io.raftwire.raft.node.StateComparison;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -248,7 +249,9 @@ class VerdictTest {
             state == 'w' ? OptionalLong.of(-5000) : OptionalLong.empty(),
             state == 't' ? OptionalLong.of(5000) : OptionalLong.empty(),
             state == 'e' ? List.of(PeerUrls.of("http://old:1")) : List.of(),
-            state == 'i');
+            state == 'i',
+            StateComparison.NONE,
+            Map.of());
     MemberRole role = state == 'l' ? MemberRole.LEARNER : MemberRole.FOLLOWER;
     return new MemberDetail(
         MemberId.of(id),

@@ -27,8 +27,8 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * One member of a replicated journal. A command is a line. Its result is the index of its entry,
- * which concurrent lines may share.
+ * One member of a replicated journal. A command is a line. Its result is its position, which no
+ * other line has.
  */
 final class Journal {
 
@@ -99,7 +99,7 @@ final class Journal {
     }
     List<Command<ByteString, Long>> added =
         commands.in(work).stream().filter(command -> command.index() > lines.applied).toList();
-    added.forEach(command -> command.complete(command.index()));
+    added.forEach(command -> command.complete(command.position()));
     ByteString text = ByteString.copyFrom(added.stream().map(Command::value).toList());
     lines.append(text.newInput(), work.index(), lines.length + text.size());
   }

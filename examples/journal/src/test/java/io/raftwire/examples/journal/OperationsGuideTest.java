@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows core/docs/runbooks-composed.md, while a thread for each id writes to that member. */
 @Tag("long")
+@Tag("extended")
 @Timeout(900)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the guide is written for Bash")
 class OperationsGuideTest {

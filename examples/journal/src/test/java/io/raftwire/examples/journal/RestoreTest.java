@@ -52,6 +52,19 @@ class RestoreTest {
     assertThat(file).hasSize(size);
   }
 
+  @Test
+  void concurrentLinesGetDifferentResults() {
+    Flux<ByteString> lines = Flux.range(0, 250).map(i -> ByteString.copyFromUtf8("job " + i));
+    run(
+        journal ->
+            journal
+                .raft
+                .found(founders)
+                .thenMany(lines.flatMap(journal.commands::propose))
+                .collectList()
+                .doOnNext(results -> assertThat(results).hasSize(250).doesNotHaveDuplicates()));
+  }
+
   private void run(Function<Journal, Mono<?>> work) {
     Journal journal =
         new Journal(id, founders.get(id), founders, directory, new SimpleMeterRegistry());

@@ -196,6 +196,10 @@ final class BuilderDefaults {
       }
     }
     defaults.put("client.request-timeout", client().get("requestTimeout"));
+    String feeds = Files.readString(sources.resolve("RaftwireFeedAutoConfiguration.java"));
+    int shift =
+        Integer.parseInt(feeds.replaceAll("(?s).*HEAP_PER_SUBSCRIBER = 1 << (\\d+).*", "$1"));
+    defaults.put("max-feed-subscribers", Long.toString(Runtime.getRuntime().maxMemory() >> shift));
     return defaults;
   }
 

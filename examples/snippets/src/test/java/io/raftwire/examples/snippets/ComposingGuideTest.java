@@ -129,6 +129,8 @@ class ComposingGuideTest {
     }
     script.append(
         commands
+            // On a busy machine, three JVMs can take more than a minute to start.
+            .replace("--retry 60", "--retry 200")
             .replaceAll("(700|808|910)(\\d|\\$n)", "\\${p$1[$2]}")
             .replace(
                 "java --enable-native-access=ALL-UNNAMED -cp 'target/*'",

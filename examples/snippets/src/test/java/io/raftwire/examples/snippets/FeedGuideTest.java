@@ -16,6 +16,7 @@ import io.raftwire.raft.client.AccessDeniedException;
 import io.raftwire.raft.client.RaftClient;
 import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.ReadConsistency;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.testkit.Ports;
@@ -64,7 +65,9 @@ class FeedGuideTest {
                     group
                         .applied(start.position() + 1)
                         .scan(start.value(), (sum, applied) -> sum + applied.command().orElse(0L)))
-            .retryWhen(Retry.indefinitely().filter(CompactedException.class::isInstance));
+            .retryWhen(
+                Retry.fixedDelay(Long.MAX_VALUE, Duration.ofSeconds(1))
+                    .filter(e -> e instanceof CompactedException || e instanceof RequestException));
     return sums;
   }
 
@@ -171,6 +174,23 @@ class FeedGuideTest {
 
       await().atMost(PATIENCE).until(() -> sums.getReceivedOnNext().contains(20L));
       assertThat(sums.getReceivedOnNext()).isSorted().hasSizeLessThan(21);
+    }
+  }
+
+  @Test
+  void theGuideSurvivesAnOutageOfAllMembers() {
+    found(1);
+    try (var client = client(0).requestTimeout(Duration.ofMillis(500)).build()) {
+      TestSubscriber<Long> sums = TestSubscriber.create();
+      guideLines(client.group(0)).subscribe(sums);
+      await().atMost(PATIENCE).until(() -> !sums.getReceivedOnNext().isEmpty());
+      nodes.get(0).kill().block();
+      StepVerifier.create(client.group(0).applied(1).retry(1)).verifyError(RequestException.class);
+
+      start(0);
+      nodes.get(0).propose(5L).block();
+
+      await().atMost(PATIENCE).until(() -> sums.getReceivedOnNext().contains(5L));
     }
   }
 

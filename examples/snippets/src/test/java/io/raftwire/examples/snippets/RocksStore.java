@@ -5,14 +5,18 @@ package io.raftwire.examples.snippets;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
+import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.CommandRejectedException;
+import io.raftwire.raft.client.StateDigest;
 import io.raftwire.raft.node.DurableStateMachine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +25,7 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
@@ -35,7 +40,7 @@ final class RocksStore implements DurableStateMachine<String, Long> {
     RocksDB.loadLibrary();
   }
 
-  // No key in UTF-8 has this byte.
+  // No key in UTF-8 has this byte. Its value is the position, followed by the hash.
   private static final byte[] APPLIED_POSITION = {(byte) 0xff};
 
   private final Options options =
@@ -46,6 +51,8 @@ final class RocksStore implements DurableStateMachine<String, Long> {
   // The database is the subdirectory with the highest number.
   private long generation;
   private RocksDB db;
+  // The sum of the hashes of all pairs, which each change updates.
+  private long hash;
 
   @Override
   public long open(Path directory) throws Exception {
@@ -59,10 +66,19 @@ final class RocksStore implements DurableStateMachine<String, Long> {
         delete(child); // A crash has left it.
       }
     }
-    db = RocksDB.open(options, database().toString());
+    long position = openDatabase();
     fsync(home);
-    byte[] position = db.get(APPLIED_POSITION);
-    return position == null ? 0 : ByteBuffer.wrap(position).getLong();
+    return position;
+  }
+
+  private long openDatabase() throws RocksDBException {
+    db = RocksDB.open(options, database().toString());
+    byte[] stored = db.get(APPLIED_POSITION);
+    ByteBuffer applied = ByteBuffer.wrap(stored == null ? new byte[Long.BYTES] : stored);
+    long position = applied.getLong();
+    // A release without a digest has stored only the position.
+    hash = applied.hasRemaining() ? applied.getLong() : hashAllPairs();
+    return position;
   }
 
   @Override
@@ -71,13 +87,37 @@ final class RocksStore implements DurableStateMachine<String, Long> {
     if (pair.length != 2) {
       throw new CommandRejectedException("command: " + command + " (expected: key=value)");
     }
+    hash += hash(pair[0], pair[1]) - hash(pair[0], get(pair[0]));
     try (WriteBatch batch = new WriteBatch()) {
       batch.put(pair[0].getBytes(UTF_8), pair[1].getBytes(UTF_8));
       batch.put(
-          APPLIED_POSITION, ByteBuffer.allocate(Long.BYTES).putLong(context.position()).array());
+          APPLIED_POSITION,
+          ByteBuffer.allocate(2 * Long.BYTES).putLong(context.position()).putLong(hash).array());
       db.write(writes, batch);
     }
     return context.position();
+  }
+
+  @Override
+  public Optional<StateDigest> stateDigest() {
+    return Optional.of(StateDigest.of(hash));
+  }
+
+  private long hashAllPairs() throws RocksDBException {
+    long sum = 0;
+    try (RocksIterator pairs = db.newIterator()) {
+      for (pairs.seekToFirst(); pairs.isValid(); pairs.next()) {
+        if (!Arrays.equals(pairs.key(), APPLIED_POSITION)) {
+          sum += hash(new String(pairs.key(), UTF_8), new String(pairs.value(), UTF_8));
+        }
+      }
+      pairs.status();
+    }
+    return sum;
+  }
+
+  private static long hash(String key, @Nullable String value) {
+    return value == null ? 0 : StateDigest.of(ByteString.copyFromUtf8(key + "=" + value)).hash();
   }
 
   /** Returns a key's value, for {@code node.read(store -> store.get(key))}. */
@@ -141,7 +181,7 @@ final class RocksStore implements DurableStateMachine<String, Long> {
     Files.move(partial, database(), ATOMIC_MOVE);
     fsync(home);
     delete(former);
-    db = RocksDB.open(options, database().toString());
+    openDatabase();
   }
 
   @Override

@@ -28,7 +28,7 @@ class SettingsTablesTest {
       Pattern.compile("([\\d,]+) ?(ms|s|min|m|KB|KiB|MB|MiB|GiB|GB|)");
   private static final Pattern SHARE =
       Pattern.compile("(?:1/(\\d+) of )?the (heap|processors)(?:, (?:from (.+) )?up to (.+))?");
-  private static final Pattern PER_HEAP = Pattern.compile("1 per (.+) of heap(, .+)");
+  private static final Pattern PER_HEAP = Pattern.compile("1 per (.+) of heap(, .+|)");
   private static final Pattern PART_OF_SETTING = Pattern.compile("1/(\\d+) of (\\w+)");
 
   @Test

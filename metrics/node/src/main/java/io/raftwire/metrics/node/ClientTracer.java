@@ -57,7 +57,7 @@ public final class ClientTracer implements ClientRecorder {
     boolean sends = direction == Direction.SEND;
     // A propagator may spell a header differently than HTTP has delivered it.
     Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-    headers.putAll(request.trace());
+    headers.putAll(request.head().trace());
     String kind = request.kind().name().toLowerCase(Locale.ROOT);
     Observation observation =
         sends

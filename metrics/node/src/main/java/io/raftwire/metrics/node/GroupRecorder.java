@@ -88,6 +88,11 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
     }
   }
 
+  @Override
+  long group() {
+    return id;
+  }
+
   boolean hasLeader() {
     return leader != 0;
   }
@@ -121,6 +126,7 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
   void remove() {
     setLeader(0, leadingPeer());
     setLeading(false);
+    setDiverged(null);
     if (meters != null) {
       meters.retire();
     }

@@ -42,6 +42,16 @@ public enum NodeMeter implements DocumentedMeter {
       "raftwire.node.time.ahead",
       "seconds",
       "Time by which the replicated time is ahead of a majority's clocks; 0 up to a second"),
+  /** Whether the members' states differ. */
+  STATE_DIVERGED(
+      "raftwire.node.state.diverged",
+      "",
+      "1 if the state differs from a majority's or no majority agrees, otherwise 0"),
+  /** Up to where the state is known to have been right. */
+  STATE_AGREED_POSITION(
+      "raftwire.node.state.agreed.position",
+      "",
+      "Last position at which a diverged state agreed, or 0; on a host, that of the first such group; absent without one"),
   /** The time since the last snapshot. */
   SNAPSHOT_AGE(
       "raftwire.node.snapshot.age",

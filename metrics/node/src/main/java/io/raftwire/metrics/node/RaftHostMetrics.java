@@ -115,7 +115,7 @@ public final class RaftHostMetrics implements HostRecorder {
         new GroupRecorder.Host(
             clock,
             ObservationTracer.of(observations),
-            new ReplicaHealth.Common(clock, meters, () -> groups.values().stream()),
+            new ReplicaHealth.Common(clock, meters, reports, () -> groups.values().stream()),
             new NodeEventMeters(registry),
             new PeerLeaders(meters),
             reports,

@@ -83,11 +83,12 @@ public final class RaftNodeMetrics implements NodeRecorder {
     SharedMeters shared = new SharedMeters(registry);
     this.clients = new ClientPortRecorder(shared, observations);
     MeterSet meters = new MeterSet(shared, Tags.empty(), Map.of());
-    this.common = new ReplicaHealth.Common(registry.config().clock(), meters, this::replica);
+    this.reports = Reports.of(registry);
+    this.common =
+        new ReplicaHealth.Common(registry.config().clock(), meters, reports, this::replica);
     this.health = new ReplicaHealth(common);
     // A node whose Raft thread stands still records that itself.
     this.members = new MemberGauges(registry, Tags.empty(), () -> false);
-    this.reports = Reports.of(registry);
     reportCondition("STARTING", "starting");
     common.hasReplicas(true);
     Gauge.builder("etcd.server.proposals.pending", this, node -> node.pending)

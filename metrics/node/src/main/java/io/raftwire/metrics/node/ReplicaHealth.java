@@ -6,15 +6,22 @@ import io.micrometer.core.instrument.Clock;
 import io.raftwire.metrics.MemberMeter;
 import io.raftwire.metrics.docs.DocumentedMeter;
 import io.raftwire.metrics.internal.MeterSet;
+import io.raftwire.metrics.internal.report.Reports;
 import io.raftwire.raft.node.NodeStatus;
+import io.raftwire.raft.node.StateComparison;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.time.Duration;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The values of the health gauges for one replica. Its Raft thread writes them. {@link
@@ -27,11 +34,17 @@ class ReplicaHealth implements NodeRecorder {
     private final Clock clock;
     private final MeterSet meters;
     private final Supplier<Stream<? extends ReplicaHealth>> all;
+    private final Reports reports;
     private int leaders; // The replicas that know a lag. Guarded by this.
 
-    Common(Clock clock, MeterSet meters, Supplier<Stream<? extends ReplicaHealth>> all) {
+    Common(
+        Clock clock,
+        MeterSet meters,
+        Reports reports,
+        Supplier<Stream<? extends ReplicaHealth>> all) {
       this.clock = clock;
       this.meters = meters;
+      this.reports = reports;
       this.all = all;
     }
 
@@ -41,6 +54,33 @@ class ReplicaHealth implements NodeRecorder {
       meters.gaugeIfKnown(MemberMeter.READY, any ? ready : null);
       gauge(MemberMeter.UNREADY_TIME, any, r -> r.ready ? 0 : r.since(r.unreadySince));
       gauge(NodeMeter.SNAPSHOT_AGE, any, r -> r.since(r.snapshotAt));
+      gauge(NodeMeter.STATE_DIVERGED, any, r -> r.diverged == null ? 0 : 1);
+    }
+
+    /** Publishes the first replica whose comparison needs an operator, after a change of one. */
+    private synchronized void divergedChanged() {
+      NavigableMap<Long, StateComparison> groups = new TreeMap<>();
+      for (ReplicaHealth replica : all.get().toList()) {
+        StateComparison diverged = replica.diverged;
+        if (diverged != null) {
+          groups.put(replica.group(), diverged);
+        }
+      }
+      if (groups.isEmpty()) {
+        meters.gaugeIfKnown(NodeMeter.STATE_AGREED_POSITION, null);
+        reports.removeDetail("diverged");
+        return;
+      }
+      StateComparison first = groups.firstEntry().getValue();
+      meters.gaugeIfKnown(NodeMeter.STATE_AGREED_POSITION, first::agreedPosition);
+      // The numbers are strings, because JavaScript would round them.
+      Map<String, Object> detail =
+          Map.of(
+              "count", groups.size(),
+              "group", groups.firstKey().toString(),
+              "outcome", first.outcome().name(),
+              "position", Long.toString(first.agreedPosition()));
+      reports.detail("diverged", () -> detail);
     }
 
     void clocks(Optional<Duration> offset, Duration timeAhead) {
@@ -79,6 +119,7 @@ class ReplicaHealth implements NodeRecorder {
   private final Common common;
   private volatile boolean ready;
   private volatile boolean leader;
+  private volatile @Nullable StateComparison diverged;
   private volatile long unreadySince;
   private volatile long snapshotAt;
   private volatile long followerLag = -1; // It is negative while it is unknown.
@@ -91,6 +132,10 @@ class ReplicaHealth implements NodeRecorder {
 
   private long since(long time) {
     return common.clock.monotonicTime() - time;
+  }
+
+  long group() {
+    return 0;
   }
 
   boolean isReady() {
@@ -108,6 +153,14 @@ class ReplicaHealth implements NodeRecorder {
     }
     ready = now.ready();
     setLeading(now.isLeader());
+    setDiverged(now.comparison().needsOperator() ? now.comparison() : null);
+  }
+
+  void setDiverged(@Nullable StateComparison now) {
+    if (!Objects.equals(diverged, now)) {
+      diverged = now;
+      common.divergedChanged();
+    }
   }
 
   void setLeading(boolean now) {

@@ -106,6 +106,8 @@ class AlertTimingInteropTest {
     fault("DiskSpaceLow", "raftwire_node_disk_required_bytes", t -> 100);
     fault("ClockWrong", "raftwire_node_clock_offset_seconds", during(0, 2));
     fault("TimeAhead", "raftwire_node_time_ahead_seconds", during(0, 2));
+    fault("StateDiverged", "raftwire_node_state_diverged", during(0, 1));
+    fault("StateDiverged", "raftwire_node_state_agreed_position", t -> 5000);
     fault("SnapshotOverdue", "raftwire_node_snapshot_age_seconds", during(0, 4000));
     fault("SnapshotOverdue", "raftwire_node_events_total{event=\"snapshot_failed\"}", count);
     fault("AppendsDropped", APPENDS, count);

@@ -46,6 +46,7 @@ import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftNode;
+import io.raftwire.raft.node.StateComparison;
 import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
@@ -508,7 +509,33 @@ class PanelsAndAlertsInteropTest {
 
     void status(RaftRole role, Optional<MemberId> leader, NodeStatus.Condition condition) {
       group.status(
-          new NodeStatus(role, leader, 1, 1, 1, condition, leader.isPresent(), Members.NONE));
+          new NodeStatus(
+              role,
+              leader,
+              1,
+              1,
+              1,
+              condition,
+              leader.isPresent(),
+              Members.NONE,
+              StateComparison.NONE));
+    }
+
+    void diverge() {
+      var disputed =
+          new StateComparison(
+              StateComparison.Outcome.NO_MAJORITY, 137_438_953_472_000L, Optional.empty());
+      group.status(
+          new NodeStatus(
+              RaftRole.LEADER,
+              Optional.of(ONE),
+              1,
+              1,
+              1,
+              NodeStatus.Condition.READY,
+              true,
+              Members.NONE,
+              disputed));
     }
 
     void leaderlessFor(Duration time) {
@@ -630,6 +657,12 @@ class PanelsAndAlertsInteropTest {
             warning,
             "The replicated time on a is 2s ahead of the clocks"),
         new Fault(
+            "RaftwireStateDiverged",
+            0,
+            Driven::diverge,
+            "severity=critical instance=a",
+            "The state of a has diverged from that of other members after position 137438953472000"),
+        new Fault(
             "RaftwireSnapshotOverdue",
             0,
             driven -> driven.group.event(Event.SNAPSHOT_FAILED),
@@ -704,7 +737,8 @@ class PanelsAndAlertsInteropTest {
   }
 
   private static void awaitApplied(List<PrometheusMeterRegistry> registries, long index) {
-    registries.forEach(r -> awaitSample(r, "etcd_server_proposals_applied_total " + index + ".0"));
+    registries.forEach(
+        r -> awaitSample(r, "etcd_server_proposals_applied_total " + (double) index));
   }
 
   private static void awaitSample(PrometheusMeterRegistry registry, String sample) {

@@ -26,6 +26,7 @@ import io.raftwire.raft.node.ClusterStatus.MemberRole;
 import io.raftwire.raft.node.ClusterStatus.MemberStatus;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.NodeStatus;
+import io.raftwire.raft.node.StateComparison;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.raftpb.Snapshot;
@@ -263,7 +264,8 @@ class PrometheusInteropTest {
       Matcher metric = METRIC.matcher(rule.at("/query").asString());
       assertThat(metric.find()).isTrue();
       do {
-        if (!metric.group().startsWith("raftwire_host_")) { // these alerts fire in the hosts' test
+        // These exist only on hosts or after a fault, and other tests fire their alerts.
+        if (!metric.group().matches("raftwire_host_.*|raftwire_node_state_agreed_position")) {
           assertThat(names).as("meters of %s", name).contains('"' + metric.group() + '"');
         }
       } while (metric.find());
@@ -367,7 +369,8 @@ class PrometheusInteropTest {
               1,
               NodeStatus.Condition.READY,
               true,
-              Members.NONE));
+              Members.NONE,
+              StateComparison.NONE));
       node.followerLag(0);
       node.logOpened(() -> 1 << 20, 1L << 30);
       node.volumeMeasured(() -> 10L << 30, () -> 1L << 30);

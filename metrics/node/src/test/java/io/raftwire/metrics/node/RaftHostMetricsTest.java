@@ -25,6 +25,7 @@ import io.raftwire.raft.node.ClusterStatus.MemberRole;
 import io.raftwire.raft.node.ClusterStatus.MemberStatus;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.NodeStatus;
+import io.raftwire.raft.node.StateComparison;
 import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.lang.management.ManagementFactory;
@@ -458,7 +459,8 @@ class RaftHostMetricsTest {
         applied,
         NodeStatus.Condition.READY,
         true,
-        Members.NONE);
+        Members.NONE,
+        StateComparison.NONE);
   }
 
   private static NodeStatus follower(Optional<MemberId> leader) {
@@ -470,6 +472,7 @@ class RaftHostMetricsTest {
         0,
         leader.isPresent() ? NodeStatus.Condition.READY : NodeStatus.Condition.NO_LEADER,
         false,
-        Members.NONE);
+        Members.NONE,
+        StateComparison.NONE);
   }
 }

@@ -20,6 +20,7 @@ import io.raftwire.raft.node.ClusterStatus.MemberRole;
 import io.raftwire.raft.node.ClusterStatus.MemberStatus;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.NodeStatus;
+import io.raftwire.raft.node.StateComparison;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,6 +34,18 @@ import org.junit.jupiter.api.Test;
 
 class RaftNodeMetricsTest {
 
+  private static final NodeStatus DIFFERS =
+      new NodeStatus(
+          RaftRole.FOLLOWER,
+          Optional.empty(),
+          2,
+          9,
+          9,
+          NodeStatus.Condition.STATE_DIFFERS,
+          false,
+          Members.NONE,
+          new StateComparison(StateComparison.Outcome.DIFFERS, 5000, Optional.empty()));
+
   private static final NodeStatus LEADER =
       new NodeStatus(
           RaftRole.LEADER,
@@ -42,7 +55,8 @@ class RaftNodeMetricsTest {
           7,
           NodeStatus.Condition.READY,
           true,
-          Members.NONE);
+          Members.NONE,
+          StateComparison.NONE);
 
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -70,6 +84,18 @@ class RaftNodeMetricsTest {
             "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"0.002\"} 0",
             "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"0.004\"} 1",
             "etcd_disk_wal_fsync_duration_seconds_count 1");
+  }
+
+  @Test
+  void aDivergedStateHasItsLastAgreedPosition() {
+    metrics.status(DIFFERS);
+    assertThat(registry.scrape())
+        .contains("raftwire_node_state_diverged 1.0", "raftwire_node_state_agreed_position 5000.0");
+
+    metrics.status(LEADER);
+    assertThat(registry.scrape())
+        .contains("raftwire_node_state_diverged 0.0")
+        .doesNotContain("raftwire_node_state_agreed_position");
   }
 
   @Test
@@ -108,7 +134,8 @@ class RaftNodeMetricsTest {
             7,
             NodeStatus.Condition.NO_LEADER,
             false,
-            Members.NONE));
+            Members.NONE,
+            StateComparison.NONE));
     clock.addSeconds(2);
     node.event(NodeRecorder.Event.SNAPSHOT_FAILED);
     assertThat(timed.scrape())
@@ -158,7 +185,8 @@ class RaftNodeMetricsTest {
             7,
             NodeStatus.Condition.NO_LEADER,
             false,
-            Members.NONE));
+            Members.NONE,
+            StateComparison.NONE));
     assertThat(registry.scrape())
         .contains("raftwire_member_leader{local=\"1\",peer=\"1\"} 0.0")
         .doesNotContain("peer=\"a\"", "raftwire_member_lag_entries{");
@@ -172,6 +200,8 @@ class RaftNodeMetricsTest {
     metrics.logOpened(() -> 300, 1000);
     metrics.volumeMeasured(() -> 9000, () -> 1300);
     metrics.clocks(Optional.of(Duration.ZERO), Duration.ZERO);
+    metrics.status(DIFFERS);
+    String diverged = registry.scrape();
     metrics.status(LEADER);
     metrics.followerLag(0);
     metrics.clients().limit(ClientPort.Resource.WATCHES, () -> 1, 2);
@@ -181,7 +211,7 @@ class RaftNodeMetricsTest {
         RaftwireMetrics.class.getResourceAsStream("/META-INF/raftwire/grafana-dashboard.json")) {
       dashboard = new String(in.readAllBytes(), UTF_8);
     }
-    assertThat(registry.scrape())
+    assertThat(diverged + registry.scrape())
         .contains(
             Pattern.compile("(etcd|raftwire)_[a-z_]+")
                 .matcher(dashboard)

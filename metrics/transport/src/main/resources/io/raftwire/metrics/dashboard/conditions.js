@@ -22,6 +22,7 @@ export const CONDITIONS = new Map([
   ['NO_LEADER', {kind: 'outage', words: 'has no leader'}],
   ['STOPPED', {kind: 'outage', words: 'has stopped'}],
   ['STALLED', {kind: 'fault', words: 'is not ready: a Raft thread is stalled'}],
+  ['STATE_DIFFERS', {kind: 'fault', words: 'is not ready: its state differs'}],
   ['COMMANDS_LOST', {kind: 'fault', words: 'is not ready: the network loses commands'}],
   ['NO_DISK_SPACE', {kind: 'fault', words: 'is not ready: short of disk space'}],
   ['UPGRADE_REQUIRED', {kind: 'fault', words: 'is not ready: upgrade required'}],

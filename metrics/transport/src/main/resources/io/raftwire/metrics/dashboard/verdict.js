@@ -15,6 +15,7 @@ const TONES = {
   isolated: 'bad',
   noQuorum: 'bad',
   noLeader: 'bad',
+  diverged: 'bad',
   failedGroups: 'bad',
   down: 'bad',
   leaderless: 'bad',
@@ -231,10 +232,11 @@ class Diagnosis {
     return `${this.#subject([id])} is connecting to ${this.#names(peers)}`;
   }
 
-  #checkMember({id, gauges}) {
+  #checkMember({id, gauges, diverged}) {
     const cluster = this.#cluster;
     const condition = cluster.condition(id);
     const subject = this.#subject([id]);
+    if (diverged) this.#addDiverged(id, diverged);
     const failed = gauges['host.failed.groups'];
     if (failed > 0) {
       this.#add(
@@ -258,6 +260,20 @@ class Diagnosis {
       this.#add('lag', this.#describe(id) + this.#cause(id));
     } else {
       this.#add('change', this.#describe(id));
+    }
+  }
+
+  #addDiverged(id, {count, group, outcome, position}) {
+    const more = count > 1 ? ` and ${count - 1} more` : '';
+    const owner = (this.#view.isHost ? `group ${group}${more} on ` : '') + this.#subject([id]);
+    const agreed =
+      position === '0' ? 'it has never agreed' : `it last agreed at position ${position}`;
+    if (outcome === 'DIFFERS') {
+      this.#explained.add(id);
+      this.#add('diverged', `the state of ${owner} differs from the majority's; ${agreed}`);
+    } else if (!this.#has('diverged')) {
+      // All members report the same dispute.
+      this.#add('diverged', `no majority agrees on the state of ${owner}; ${agreed}`);
     }
   }
 

@@ -15,6 +15,7 @@ import io.raftwire.RaftwireException;
 import io.raftwire.TransportRecorder;
 import io.raftwire.group.ClientPort;
 import io.raftwire.group.ClientRecorder;
+import io.raftwire.http.client.internal.FeedShare;
 import io.raftwire.http.client.internal.FloodLimiter;
 import io.raftwire.http.client.internal.Gate;
 import io.raftwire.http.client.internal.GroupHandler;
@@ -93,6 +94,10 @@ import reactor.util.context.ContextView;
  * <p>One principal gets at most three quarters of each limit, and several leave a part to the next
  * one. An anonymous connection counts as a principal of its own. At a limit, a request gets {@code
  * HOST_OVERLOADED}, and a {@code RaftClient} tries another host.
+ *
+ * <p>The pages of all feeds take at most half of {@link Builder#memoryBytes}, whatever their
+ * principals, and feeds wait for that memory in turn. Meanwhile, the port closes each connection
+ * that has left a page unread for 2 s. Its subscriber can resume.
  *
  * <p>A forwarded request is charged to the host that forwards it. So a principal that may watch a
  * group can fill the limits for forwarded requests on that group's hosts, through several others.
@@ -241,13 +246,15 @@ public final class RaftHttpClientPort implements ClientPort {
     ClientRecorder requests =
         RecorderGuard.of(
             ClientRecorder.class, context.requests(), ClientRecorder.NONE, url.toString());
+    Quota memory = new Quota(bytes);
     Gate gate =
         new Gate(
             principal -> context.services().of(principal, authorizer),
             this::authenticate,
             new Quota(maxConnections),
             new Quota(maxWatches),
-            new Quota(bytes),
+            memory,
+            new FeedShare(memory),
             Gate.refusalsFor(bytes),
             new FloodLimiter(System::nanoTime),
             context.maxBodyBytes(),

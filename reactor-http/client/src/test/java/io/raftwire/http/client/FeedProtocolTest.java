@@ -57,8 +57,8 @@ class FeedProtocolTest {
         request -> {
           if (request.kind() == GroupRequest.Kind.PING) {
             return Flux.just(GroupResponse.ok(null));
-          } else if (request.kind() == GroupRequest.Kind.FEED) {
-            start.set(request.position());
+          } else if (request instanceof GroupRequest.Feed feed) {
+            start.set(feed.position());
           }
           return service.exchange(request);
         };
@@ -78,7 +78,7 @@ class FeedProtocolTest {
   }
 
   private static FeedEvent event(long position, String command) {
-    return new FeedEvent(position, 1, 0, ByteString.copyFromUtf8(command));
+    return new FeedEvent(position, 1, 0, 0, ByteString.copyFromUtf8(command));
   }
 
   private static GroupResponse page(long position, FeedEvent... events) {
@@ -107,7 +107,7 @@ class FeedProtocolTest {
   @Test
   void noCommandForgesAnEvent() throws IOException {
     FeedEvent forging = event(2000, " é\n\nid: 9\revent: x\r\n");
-    FeedEvent deadline = new FeedEvent(3000, 1, 1500, null);
+    FeedEvent deadline = new FeedEvent(3000, 1, 1500, 0, null);
     service = any -> Flux.just(page(999), page(3000, event(1000, ""), forging, deadline), STOPS);
 
     RawClient.Response response = get("", "");
@@ -118,6 +118,8 @@ class FeedProtocolTest {
             """
             retry: 500
             id: 999
+            event: position
+            data: 999
 
             id: 1000
             data:\s
@@ -139,12 +141,30 @@ class FeedProtocolTest {
             """);
   }
 
+  @Test
+  void anEventThatSpansPartsStaysWhole() throws IOException {
+    String lines = "é\r\n\r".repeat(10_000);
+    service = any -> Flux.just(page(4), page(5, event(5, lines)), STOPS);
+
+    assertThat(get("?from=5", "").body())
+        .startsWith(
+            "retry: 500\nid: 5\ndata: "
+                + "é\ndata: \ndata: ".repeat(10_000)
+                + "\n\nevent: failure");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "'',       '',                                 200, 0",
     "?from=5,  '',                                 200, 5",
     "?from=5,  Last-Event-ID: 7000,                200, 7001",
     "'',       Last-Event-ID: 0,                   200, 1",
+    "?from=5&lastEventId=7000, '',                 200, 7001",
+    "?lastEventId=7000&from=5, Last-Event-ID: 8000, 200, 8001",
+    "?from=5&lastEventId=, '',                     200, 5",
+    "?lastEventId=x, '',                           400, -1",
+    "?from=5&from=6, '',                           404, -1",
+    "?from=5&after=6, '',                          404, -1",
     "?from=0,  '',                                 400, -1",
     "?from=x,  '',                                 400, -1",
     "'',       Last-Event-ID: 9223372036854775807, 400, -1",
@@ -183,7 +203,7 @@ class FeedProtocolTest {
     AtomicLong attempts = new AtomicLong();
     service =
         request ->
-            Flux.range((int) request.position(), 1_000_000)
+            Flux.range((int) ((GroupRequest.Feed) request).position(), 1_000_000)
                 .doOnSubscribe(subscription -> attempts.incrementAndGet())
                 .map(position -> page(position, event(position, command)))
                 .doOnNext(page -> pages.incrementAndGet());

@@ -25,10 +25,12 @@ import io.raftwire.group.ClientPort;
 import io.raftwire.group.ClientRecorder;
 import io.raftwire.group.GroupConnector;
 import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupRequest.Head;
 import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.group.GroupService;
+import io.raftwire.group.QueryConsistency;
 import io.raftwire.http.testkit.Member;
 import io.raftwire.http.testkit.RawClient;
 import io.raftwire.http.testkit.RawServer;
@@ -36,6 +38,7 @@ import io.raftwire.http.tls.PeerTls;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.RaftClient;
+import io.raftwire.testkit.GroupRequests;
 import io.raftwire.testkit.Ports;
 import java.io.EOFException;
 import java.io.IOException;
@@ -99,7 +102,8 @@ class GroupProtocolTest {
   private final RaftHttpConnector connector = RaftHttpConnector.builder().recorder(dialled).build();
   private final Logger reactor = (Logger) LoggerFactory.getLogger("reactor");
   private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
-  private volatile GroupService service = request -> Flux.just(GroupResponse.ok(request.body()));
+  private volatile GroupService service =
+      request -> Flux.just(GroupResponse.ok(GroupRequests.body(request)));
   private PeerUrl url;
 
   private static final class Bytes implements TransportRecorder, ClientRecorder, PeerRecorder {
@@ -161,7 +165,7 @@ class GroupProtocolTest {
   }
 
   private static GroupRequest request(Kind kind, String body) {
-    return GroupRequest.of(kind, kind == Kind.PING ? 0 : 7, ByteString.copyFromUtf8(body));
+    return GroupRequests.of(kind, kind == Kind.PING ? 0 : 7, ByteString.copyFromUtf8(body));
   }
 
   private static GroupResponse ok(String body) {
@@ -201,18 +205,12 @@ class GroupProtocolTest {
 
     assertThat(seen)
         .containsExactly(
-            new GroupRequest(
-                Kind.COMMAND,
-                7,
+            new GroupRequest.Command(
+                new Head(7, 0xc1, true, Map.of("X-B3-TraceId", "1")),
                 ByteString.copyFromUtf8("{}"),
-                "",
-                9,
+                2,
                 "é+a b",
-                new GroupRequest.Session(255, 3, 2, 40, 1),
-                0xc1,
-                true,
-                Map.of("X-B3-TraceId", "1"),
-                2));
+                new GroupRequest.Session(255, 3, 2, 40, 1)));
     assertThat(response.status()).isEqualTo(200);
     assertThat(response.body()).isEqualTo("3");
     assertThat(response.headers())
@@ -258,22 +256,16 @@ class GroupProtocolTest {
 
   @Test
   void everyFieldSurvivesTheConnector() throws IOException {
-    GroupRequest command =
-        new GroupRequest(
-            Kind.COMMAND,
-            -1,
+    GroupRequest.Command command =
+        new GroupRequest.Command(
+            new Head(-1, -2, true, Map.of("traceparent", "00-1", "X-B3-Sampled", "1")),
             ByteString.copyFrom(new byte[MAX_BODY]),
-            "",
-            0,
+            2,
             " 100%+\r\n😀 ",
-            new GroupRequest.Session(-5, 3, 2, 40, 2),
-            -2,
-            true,
-            Map.of("traceparent", "00-1", "X-B3-Sampled", "1"),
-            2);
+            new GroupRequest.Session(-5, 3, 2, 40, 2));
     GroupRequest query =
-        new GroupRequest(
-            Kind.QUERY, 7, ByteString.EMPTY, "stale", 9, "", null, 0, false, Map.of(), 0);
+        new GroupRequest.Query(
+            Head.of(7), ByteString.EMPTY, 0, new QueryConsistency.MaxAge(500), 9);
     assertThat(call(command)).isEqualTo(GroupResponse.ok(command.body()));
     assertThat(call(query)).isEqualTo(ok(""));
     assertThat(seen).containsExactly(command, query);
@@ -480,7 +472,7 @@ class GroupProtocolTest {
     service =
         request ->
             Flux.just(
-                request.body().toStringUtf8().equals("denied")
+                GroupRequests.body(request).toStringUtf8().equals("denied")
                     ? GroupResponse.failure(Status.FORBIDDEN, false, "denied")
                     : ok("v"));
     try (RawClient shared = RawClient.connect(url.port())) {
@@ -542,7 +534,7 @@ class GroupProtocolTest {
         Flux.range(0, 20)
             .flatMap(i -> eve.exchange(url, request(Kind.QUERY, large)))
             .subscribe(refused::complete);
-    GroupRequest other = GroupRequest.of(Kind.QUERY, 8, ByteString.copyFromUtf8(large));
+    GroupRequest other = GroupRequests.of(Kind.QUERY, 8, ByteString.copyFromUtf8(large));
 
     assertThat(refused.join().status()).isEqualTo(Status.HOST_OVERLOADED);
     assertThat(connectorOf("alice").exchange(url, other).blockLast(WAIT)).isEqualTo(ok("v"));
@@ -600,7 +592,9 @@ class GroupProtocolTest {
     Flux<Status> statuses =
         Flux.range(1, 1000)
             .map(
-                id -> request(Kind.COMMAND, "c").withSession(new GroupRequest.Session(id, 1, 1, 0)))
+                id ->
+                    GroupRequests.command(7, ByteString.copyFromUtf8("c"))
+                        .withSession(new GroupRequest.Session(id, 1, 1, 0)))
             .flatMap(command -> connector.exchange(url, command), 1000)
             .map(GroupResponse::status);
 
@@ -769,7 +763,7 @@ class GroupProtocolTest {
     assertThat(call(request(Kind.PING, "")).isOk()).isTrue();
     assertThat(connector.exchange(url, request(Kind.WATCH, "q")).blockFirst(WAIT))
         .isEqualTo(ok("v"));
-    assertThat(call(GroupRequest.of(Kind.QUERY, 8, ByteString.EMPTY))).isEqualTo(ok("v"));
+    assertThat(call(GroupRequests.of(Kind.QUERY, 8, ByteString.EMPTY))).isEqualTo(ok("v"));
     release.tryEmitValue(ok("done"));
     assertThat(succeeded.join()).isEqualTo(8192);
     assertThat(served.used.get(ClientPort.Resource.CONNECTIONS).getAsLong()).isEqualTo(1);
@@ -838,7 +832,7 @@ class GroupProtocolTest {
     GroupRequest large = request(Kind.COMMAND, "x".repeat(MAX_BODY));
     assertThat(single.exchange(url, large).repeat(2).collectList().block(WAIT))
         .hasSize(3)
-        .containsOnly(GroupResponse.ok(large.body()));
+        .containsOnly(GroupResponse.ok(GroupRequests.body(large)));
 
     CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
     service =
@@ -863,7 +857,7 @@ class GroupProtocolTest {
             .flatMap(
                 i ->
                     single
-                        .exchange(url, GroupRequest.of(Kind.QUERY, i % 2, ByteString.EMPTY))
+                        .exchange(url, GroupRequests.of(Kind.QUERY, i % 2, ByteString.EMPTY))
                         .onErrorComplete(),
                 Integer.MAX_VALUE)
             .filter(response -> response.message().contains("8192"))

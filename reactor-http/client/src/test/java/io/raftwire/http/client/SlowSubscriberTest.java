@@ -15,6 +15,7 @@ import io.raftwire.group.GroupService;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.RaftClient;
+import io.raftwire.testkit.GroupRequests;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -55,8 +56,9 @@ class SlowSubscriberTest {
     GroupService service =
         request -> {
           Mono<GroupResponse> echo =
-              Mono.just(new GroupResponse(Status.OK, false, request.body(), 1, 0, null));
-          if (request.group() != 1 || request.body().isEmpty()) {
+              Mono.just(
+                  new GroupResponse(Status.OK, false, GroupRequests.body(request), 1, 0, null));
+          if (request.group() != 1 || GroupRequests.body(request).isEmpty()) {
             return echo.flux();
           }
           withheld.countDown();

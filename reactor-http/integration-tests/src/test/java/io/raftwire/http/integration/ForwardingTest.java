@@ -29,6 +29,7 @@ import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.Queryable;
 import io.raftwire.raft.node.StateMachine;
+import io.raftwire.testkit.GroupRequests;
 import io.raftwire.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,8 +57,8 @@ import reactor.test.StepVerifier;
 class ForwardingTest {
 
   private static final GroupResponse VALUE = GroupResponse.ok(ByteString.copyFromUtf8("v"));
-  private static final GroupRequest COMMAND = GroupRequest.of(Kind.COMMAND, 7, ByteString.EMPTY);
-  private static final GroupRequest WATCH = GroupRequest.of(Kind.WATCH, 7, ByteString.EMPTY);
+  private static final GroupRequest COMMAND = GroupRequests.of(Kind.COMMAND, 7, ByteString.EMPTY);
+  private static final GroupRequest WATCH = GroupRequests.of(Kind.WATCH, 7, ByteString.EMPTY);
 
   @Test
   void aHostOfAnotherClusterIsRefusedDefinitely() {
@@ -81,7 +82,7 @@ class ForwardingTest {
             new RawServer(
                 any -> (connection, head) -> connection.send(RawServer.refusal(403, "no")))) {
       for (GroupRequest request :
-          List.of(COMMAND, GroupRequest.of(Kind.PING, 0, ByteString.EMPTY))) {
+          List.of(COMMAND, GroupRequests.of(Kind.PING, 0, ByteString.EMPTY))) {
         assertThat(a.transport.forward(PeerUrl.parse(proxy.url()), request).blockLast(BOUND))
             .extracting(GroupResponse::status, GroupResponse::indeterminate)
             .containsExactly(Status.NOT_RUNNING, false);

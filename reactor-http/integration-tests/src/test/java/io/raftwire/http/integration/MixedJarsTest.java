@@ -15,6 +15,7 @@ import io.raftwire.group.GroupRequest;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.client.RaftHttpConnector;
 import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.testkit.GroupRequests;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import reactor.netty.resources.LoopResources;
@@ -46,7 +47,7 @@ class MixedJarsTest {
   @Test
   void aRequestFailsWithTheRemedy() {
     RaftHttpConnector connector = RaftHttpConnector.builder().loopResources(BROKEN).build();
-    GroupRequest ping = GroupRequest.of(GroupRequest.Kind.PING, 0, ByteString.EMPTY);
+    GroupRequest ping = GroupRequests.of(GroupRequest.Kind.PING, 0, ByteString.EMPTY);
     assertThat(connector.exchange(URL, ping).collectList().block())
         .singleElement()
         .matches(response -> response.message().contains(REMEDY));

@@ -25,6 +25,7 @@ import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.Queryable;
 import io.raftwire.raft.node.StateMachine;
+import io.raftwire.testkit.GroupRequests;
 import io.raftwire.testkit.Ports;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -224,7 +225,7 @@ class ProxyInteropTest {
   @EnumSource(names = {"HAPROXY", "NGINX"})
   void largeCommandsPass(Proxy proxy) {
     GroupRequest command =
-        GroupRequest.of(Kind.COMMAND, newGroup(), ByteString.copyFromUtf8("a".repeat(2_000_000)));
+        GroupRequests.of(Kind.COMMAND, newGroup(), ByteString.copyFromUtf8("a".repeat(2_000_000)));
     RaftHttpConnector connector = RaftHttpConnector.builder().duplex(proxy.duplex).build();
     try {
       assertThat(
@@ -242,7 +243,7 @@ class ProxyInteropTest {
   @Test
   void aQuietWatchStaysOpen() {
     long group = newGroup();
-    GroupRequest watch = GroupRequest.of(Kind.WATCH, group, ByteString.EMPTY);
+    GroupRequest watch = GroupRequests.of(Kind.WATCH, group, ByteString.EMPTY);
     Map<Boolean, RaftHttpConnector> connectors =
         Map.of(
             true, RaftHttpConnector.create(),
@@ -275,7 +276,7 @@ class ProxyInteropTest {
   void nginxGivesUpAPausedHostBeforeAClientDoesButWaitsForASlowSingleRequest() throws IOException {
     RaftHttpConnector connector = RaftHttpConnector.builder().duplex(false).build();
     try {
-      GroupRequest query = GroupRequest.of(Kind.QUERY, 1, ByteString.EMPTY);
+      GroupRequest query = GroupRequests.of(Kind.QUERY, 1, ByteString.EMPTY);
       var exchange = connector.exchange(PeerUrl.parse(TO_PAUSED), query).next().toFuture();
       long start = System.nanoTime();
       var http =

@@ -39,8 +39,11 @@ import reactor.core.publisher.Mono;
  * measure the times with the defaults, set the property {@code linkSeconds} to 5.
  */
 @Tag("long")
-@Timeout(120)
+@Timeout(240)
 class StalledLinkTest {
+
+  // The first start in a JVM loads all classes, which is slow on a busy machine.
+  private static final Duration START = Duration.ofMinutes(2);
 
   private final List<TcpProxy> proxies = List.of(new TcpProxy(1), new TcpProxy(1));
   private final List<Mono<Void>> stops = new ArrayList<>();
@@ -105,7 +108,7 @@ class StalledLinkTest {
   @ValueSource(booleans = {true, false})
   void writesResume(boolean asHost) throws InterruptedException {
     RaftNode<Long, Long, Echo> node =
-        Flux.merge(start(1, asHost), start(2, asHost)).blockLast(BOUND);
+        Flux.merge(start(1, asHost), start(2, asHost)).blockLast(START);
     write(node, "the start");
     // Until a node's streams are open, it sends by POST.
     Thread.sleep(500);

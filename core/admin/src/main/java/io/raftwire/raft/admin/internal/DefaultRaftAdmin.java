@@ -17,6 +17,7 @@ import io.raftwire.raft.catalog.Placement;
 import io.raftwire.raft.node.BackupInfo;
 import io.raftwire.raft.node.ClusterStatus;
 import io.raftwire.raft.node.internal.control.BackupTask;
+import io.raftwire.raft.node.internal.control.ComparisonRecords;
 import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.proto.AdminRequest;
 import io.raftwire.raft.node.internal.proto.AdminResponse;
@@ -405,6 +406,11 @@ public final class DefaultRaftAdmin implements RaftAdmin {
         .then();
   }
 
+  @Override
+  public Mono<Void> acceptState() {
+    return run(request(AdminRequest.Kind.ACCEPT_STATE));
+  }
+
   /** Runs a task on a host of this cluster, and emits its events until it ends or is lost. */
   private Flux<AdminEvent> runOn(MemberId other, PeerUrls urls, AdminRequest task) {
     return calls
@@ -624,7 +630,13 @@ public final class DefaultRaftAdmin implements RaftAdmin {
                 ? OptionalLong.of(report.getTimeAheadMillis())
                 : OptionalLong.empty(),
             report.getEndedPeersList().stream().map(PeerUrls::parse).toList(),
-            report.getInitialMembersRemoved()));
+            report.getInitialMembersRemoved(),
+            ComparisonRecords.toComparison(report.getComparison()),
+            report.getDivergedGroupsMap().entrySet().stream()
+                .collect(
+                    Collectors.toMap(
+                        Map.Entry::getKey,
+                        one -> ComparisonRecords.toComparison(one.getValue())))));
   }
 
   private static GroupStatus toStatus(GroupReport report) {

@@ -2,9 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.client.internal;
 
-import com.google.protobuf.ByteString;
 import io.raftwire.group.GroupRequest;
-import io.raftwire.group.GroupRequest.Kind;
+import io.raftwire.group.GroupRequest.Head;
 import io.raftwire.group.GroupRequest.Session;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
@@ -79,8 +78,7 @@ public final class ClientSession implements GroupService {
   private final Budget budget;
   private final SharedOutcome<Void> stopped = new SharedOutcome<>();
   private final Map<Long, Sequences> groups = new ConcurrentHashMap<>();
-  // For each group, the highest index of a result, a query or a page that the handles have
-  // received.
+  // For each group, the highest index of a state that the handles have seen.
   private final Map<Long, AtomicLong> seen = new ConcurrentHashMap<>();
   // The pending request for each group's index, which all its commands share.
   private final Map<Long, SharedOutcome<GroupResponse>> locating = new ConcurrentHashMap<>();
@@ -104,12 +102,12 @@ public final class ClientSession implements GroupService {
   /** {@inheritDoc} All subscriptions to one result are the same command. */
   @Override
   public Flux<GroupResponse> exchange(GroupRequest request) {
-    if (needsNumber(request)) {
-      return new Command(request).flux();
+    if (request instanceof GroupRequest.Command command && command.session() == null) {
+      return new Command(command).flux();
     }
     Flux<GroupResponse> responses =
-        request.isStale()
-            ? Flux.defer(() -> router.exchange(request.withMinIndex(seen(request.group()))))
+        request instanceof GroupRequest.Query query && query.consistency().isStale()
+            ? Flux.defer(() -> router.exchange(query.withMinIndex(seen(request.group()))))
             : router.exchange(request);
     return responses.doOnNext(response -> see(request.group(), response));
   }
@@ -120,14 +118,14 @@ public final class ClientSession implements GroupService {
   }
 
   private void see(long group, GroupResponse response) {
-    if (response.isOk() && response.index() > seen(group)) {
+    if (showsState(response.status()) && response.index() > seen(group)) {
       seen.computeIfAbsent(group, none -> new AtomicLong())
           .accumulateAndGet(response.index(), Math::max);
     }
   }
 
   /** Sends the commands of one group so that they are applied in order, and signals the results. */
-  public Flux<GroupResponse> exchangeAll(Flux<GroupRequest> requests, Scheduler results) {
+  public Flux<GroupResponse> exchangeAll(Flux<GroupRequest.Command> requests, Scheduler results) {
     return Flux.deferContextual(
         context ->
             new OrderedCommands(
@@ -150,18 +148,16 @@ public final class ClientSession implements GroupService {
    * client port bounds those that are pending.
    */
   public Flux<GroupResponse> exchangeOnce(GroupRequest request) {
-    return needsNumber(request)
-        ? Flux.defer(() -> new Command(request).locateAndSend())
+    return request instanceof GroupRequest.Command command && command.session() == null
+        ? Flux.defer(() -> new Command(command).locateAndSend())
         : router.exchange(request);
   }
 
   /** Asks each group once to release the session. If that fails, the session expires. */
   public Mono<Void> close() {
     return Flux.defer(() -> Flux.fromIterable(new TreeMap<>(groups).keySet()))
-        .map(group -> GroupRequest.of(Kind.CLOSE, group, ByteString.EMPTY))
-        .flatMap(
-            close -> router.exchange(close.withSession(new Session(id, 1, 1, 0)).asAttempt(0)),
-            MAX_CONCURRENT_CLOSES)
+        .map(group -> new GroupRequest.Close(Head.of(group), new Session(id, 1, 1, 0)))
+        .flatMap(close -> router.exchange(close.asAttempt(0)), MAX_CONCURRENT_CLOSES)
         .then();
   }
 
@@ -193,7 +189,7 @@ public final class ClientSession implements GroupService {
       return running.mono();
     }
     router
-        .exchange(GroupRequest.of(Kind.LOCATE, group, ByteString.EMPTY))
+        .exchange(new GroupRequest.Locate(Head.of(group)))
         .single()
         .doOnNext(
             located -> {
@@ -208,10 +204,6 @@ public final class ClientSession implements GroupService {
             null,
             Context.of(context));
     return outcome.mono();
-  }
-
-  private static boolean needsNumber(GroupRequest request) {
-    return request.kind() == Kind.COMMAND && request.session() == null;
   }
 
   /** The sequence numbers of one group. */
@@ -263,7 +255,7 @@ public final class ClientSession implements GroupService {
 
   /** One command. A subscription joins its running attempt, or else starts one. */
   private final class Command extends Mono<GroupResponse> {
-    private final GroupRequest request;
+    private final GroupRequest.Command request;
 
     // Guarded by this. It stays once it has the final outcome.
     private @Nullable SharedOutcome<GroupResponse> attempt;
@@ -273,7 +265,7 @@ public final class ClientSession implements GroupService {
     private volatile long sequence;
     private volatile long after;
 
-    Command(GroupRequest request) {
+    Command(GroupRequest.Command request) {
       this.request = request;
     }
 
@@ -386,6 +378,11 @@ public final class ClientSession implements GroupService {
     return status == Status.OK
         || status == Status.COMMAND_REJECTED
         || status == Status.REQUEST_ID_REUSED;
+  }
+
+  /** Returns whether a response depends on the state, if only by the message of a failure. */
+  public static boolean showsState(Status status) {
+    return isOutcome(status) || status == Status.QUERY_FAILED;
   }
 
   private static boolean isFinal(Status status) {

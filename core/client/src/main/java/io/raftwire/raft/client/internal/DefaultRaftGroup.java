@@ -4,11 +4,16 @@ package io.raftwire.raft.client.internal;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.RaftwireException;
-import io.raftwire.group.FeedEvent;
 import io.raftwire.group.GroupRequest;
-import io.raftwire.group.GroupRequest.Kind;
+import io.raftwire.group.GroupRequest.Command;
+import io.raftwire.group.GroupRequest.Feed;
+import io.raftwire.group.GroupRequest.Head;
+import io.raftwire.group.GroupRequest.Query;
+import io.raftwire.group.GroupRequest.Watch;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupService;
+import io.raftwire.group.QueryConsistency;
+import io.raftwire.group.QueryConsistency.Level;
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.client.AccessDeniedException;
 import io.raftwire.raft.client.Applied;
@@ -25,9 +30,9 @@ import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.client.RequestIdReusedException;
 import io.raftwire.raft.client.UnknownGroupException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
@@ -45,35 +50,61 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
   /** Serves streams of commands, like {@link ClientSession#exchangeAll}. */
   public interface Streams {
     /** Returns the responses in order, which are signalled on the given scheduler. */
-    Flux<GroupResponse> exchangeAll(Flux<GroupRequest> requests, Scheduler results);
+    Flux<GroupResponse> exchangeAll(Flux<Command> requests, Scheduler results);
+
+    /**
+     * Moves signals to another thread, if the scheduler of the results may stay on its caller's.
+     */
+    default <T> Flux<T> leaveThread(Flux<T> signals) {
+      return signals;
+    }
+
+    /**
+     * Lets the handle's owner fail a watch or a feed, ahead of what its subscriber has not taken.
+     */
+    default <T> Flux<T> guard(Flux<T> endless) {
+      return endless;
+    }
   }
 
-  private final long id;
+  /** Makes a request from an encoded command or query. */
+  private interface Encoder<E extends GroupRequest> {
+    E of(ByteString body, int applicationVersion);
+  }
+
+  private final Head head;
   private final Codecs<C, R, Q, V> codecs;
   private final GroupService service;
   private final Streams streams;
   private final Scheduler results;
+  private final Scheduler subscriptions;
 
-  /** Creates a handle that decodes and signals on the given scheduler. */
+  /**
+   * Creates a handle that decodes and signals on the given schedulers.
+   *
+   * @param subscriptions that of watches and feeds
+   */
   public DefaultRaftGroup(
       long id,
       Codecs<C, R, Q, V> codecs,
       GroupService service,
       Streams streams,
-      Scheduler results) {
+      Scheduler results,
+      Scheduler subscriptions) {
     if (id < 0) {
       throw new IllegalArgumentException("group: " + id + " (expected: >= 0)");
     }
-    this.id = id;
+    this.head = Head.of(id);
     this.codecs = Objects.requireNonNull(codecs, "codecs");
     this.service = service;
     this.streams = streams;
     this.results = results;
+    this.subscriptions = subscriptions;
   }
 
   @Override
   public long id() {
-    return id;
+    return head.group();
   }
 
   @Override
@@ -89,7 +120,7 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
 
   private Mono<R> command(String requestId, C command) {
     Objects.requireNonNull(command, "command");
-    return singleResponse(exchange(Kind.COMMAND, codecs.commands(), command, "", requestId))
+    return singleResponse(exchange(() -> encodeCommand(command, requestId)))
         .mapNotNull(response -> decode(codecs.results(), response, true))
         .onErrorStop();
   }
@@ -97,28 +128,33 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
   @Override
   public Flux<R> proposeAll(Publisher<? extends C> commands) {
     Flux<C> producer = Flux.from(Objects.requireNonNull(commands, "commands"));
+    SingleStream stream = new SingleStream();
     // The producer's operators are the caller's own, so they keep the caller's error mode.
-    return Flux.deferContextual(caller -> exchangeAll(producer.contextWrite(caller)));
+    return Flux.deferContextual(
+        caller -> stream.claim(producer.contextWrite(caller), this::exchangeAll, this::refuse));
+  }
+
+  // A subscriber that retries would otherwise spin on its thread, which may be an event loop.
+  private Flux<R> refuse(Throwable refusal) {
+    return Flux.<R>error(refusal).hide().transform(streams::leaveThread).publishOn(results);
   }
 
   private Flux<R> exchangeAll(Flux<C> commands) {
-    Flux<GroupRequest> requests =
-        commands.map(command -> request(Kind.COMMAND, codecs.commands(), command, "", ""));
     return streams
-        .exchangeAll(requests, results)
+        .exchangeAll(commands.map(command -> encodeCommand(command, "")), results)
         .mapNotNull(response -> decode(codecs.results(), response, true))
         .onErrorStop();
   }
 
   @Override
   public Mono<V> read(ReadConsistency consistency, Q query) {
-    String name =
+    Level level =
         switch (Objects.requireNonNull(consistency, "consistency")) {
-          case LINEARIZABLE -> "";
-          case LEASE -> "lease";
-          case STALE -> "stale";
+          case LINEARIZABLE -> Level.LINEARIZABLE;
+          case LEASE -> Level.LEASE;
+          case STALE -> Level.STALE;
         };
-    return query(name, query).mapNotNull(this::value).onErrorStop();
+    return query(level, query).mapNotNull(this::value).onErrorStop();
   }
 
   @Override
@@ -126,21 +162,22 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
     if (Objects.requireNonNull(maxAge, "maxAge").isNegative()) {
       throw new IllegalArgumentException("maxAge: " + maxAge + " (expected: >= 0)");
     }
-    String name = "stale-" + TimeUnit.MILLISECONDS.convert(maxAge) + "ms";
-    return query(name, query).mapNotNull(this::value).onErrorStop();
+    var bounded = new QueryConsistency.MaxAge(TimeUnit.MILLISECONDS.convert(maxAge));
+    return query(bounded, query).mapNotNull(this::value).onErrorStop();
   }
 
   @Override
   @SuppressWarnings("NullAway") // The value is null only if V allows that.
   public Mono<Positioned<V>> readWithPosition(Q query) {
-    return query("positioned", query)
+    return query(Level.POSITIONED, query)
         .map(response -> new Positioned<V>(response.position(), value(response)))
         .onErrorStop();
   }
 
-  private Mono<GroupResponse> query(String consistency, Q query) {
+  private Mono<GroupResponse> query(QueryConsistency consistency, Q query) {
     Objects.requireNonNull(query, "query");
-    return singleResponse(exchange(Kind.QUERY, codecs.queries(), query, consistency, ""));
+    Encoder<Query> request = (body, version) -> new Query(head, body, version, consistency, 0);
+    return singleResponse(exchange(() -> encode(codecs.queries(), query, request)));
   }
 
   private @Nullable V value(GroupResponse response) {
@@ -155,57 +192,58 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
 
   @Override
   public Flux<V> watch(Q query) {
-    return exchange(Kind.WATCH, codecs.queries(), Objects.requireNonNull(query, "query"), "", "")
+    Objects.requireNonNull(query, "query");
+    Encoder<Watch> request = (body, version) -> new Watch(head, body, version);
+    return exchange(() -> encode(codecs.queries(), query, request))
         // A value that races with the failure would otherwise replace it.
         .takeUntil(response -> !response.isOk())
         // A slow subscriber would otherwise get the value that was current at its last request.
         .onBackpressureLatest()
-        .publishOn(results, 1)
+        .publishOn(subscriptions, 1)
         .onBackpressureLatest()
         // Each replica starts with the present value, which the subscriber may have already.
         .distinctUntilChanged(response -> response.isOk() ? response.body() : response)
         .mapNotNull(this::value)
+        .transform(streams::guard)
         .onErrorStop();
   }
 
   @Override
   public Flux<Applied<C, @Nullable Void>> applied(long fromPosition) {
     Feeds.checkStart(fromPosition);
-    return service
-        .exchange(GroupRequest.of(Kind.FEED, id, ByteString.EMPTY).withPosition(fromPosition))
-        .hide()
-        // The next page travels while the subscriber works on this one.
-        .publishOn(results, 1)
-        .concatMap(this::events, 0)
-        .map(event -> Feeds.decode(event, codecs.commands()))
-        .onErrorStop();
+    Flux<ByteString> pages =
+        service.exchange(new Feed(head, fromPosition)).map(DefaultRaftGroup::events);
+    return streams.guard(Feeds.events(pages, codecs.commands(), subscriptions)).onErrorStop();
   }
 
-  private Flux<FeedEvent> events(GroupResponse page) {
-    return page.isOk()
-        ? Flux.fromIterable(FeedEvent.decode(Objects.requireNonNull(page.body())))
-            .concatMap(event -> OrderedCommands.inTurn(event, results), 0)
-        : Flux.error(toException(page));
+  private static ByteString events(GroupResponse page) {
+    if (!page.isOk()) {
+      throw toException(page);
+    }
+    return Objects.requireNonNull(page.body());
   }
 
-  private <T> Flux<GroupResponse> exchange(
-      Kind kind, Codec<T> codec, T value, String consistency, String requestId) {
+  private Flux<GroupResponse> exchange(Supplier<GroupRequest> encoding) {
     GroupRequest request;
     try {
-      request = request(kind, codec, value, consistency, requestId);
+      request = encoding.get();
     } catch (IllegalArgumentException e) {
       return Flux.error(e);
     }
     return service.exchange(request);
   }
 
-  private <T> GroupRequest request(
-      Kind kind, Codec<T> codec, T value, String consistency, String requestId) {
+  private Command encodeCommand(C command, String requestId) {
+    return encode(
+        codecs.commands(),
+        command,
+        (body, version) -> new Command(head, body, version, requestId, null));
+  }
+
+  private static <T, E extends GroupRequest> E encode(Codec<T> codec, T value, Encoder<E> request) {
     try {
       ByteString body = Objects.requireNonNull(codec.encode(value), "encode returned null");
-      int version = codec.applicationVersion(value);
-      return new GroupRequest(
-          kind, id, body, consistency, 0, requestId, null, 0, false, Map.of(), version);
+      return request.of(body, codec.applicationVersion(value));
     } catch (Throwable e) {
       String problem = "the codec cannot encode a " + value.getClass().getName() + ": " + e;
       throw new IllegalArgumentException(problem, e);
@@ -260,6 +298,6 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
 
   @Override
   public String toString() {
-    return "group " + id;
+    return "group " + id();
   }
 }

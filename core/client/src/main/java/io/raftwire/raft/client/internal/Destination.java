@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.client.internal;
 
-import com.google.protobuf.ByteString;
 import io.raftwire.PeerUrl;
 import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupResponse;
@@ -22,8 +21,7 @@ import reactor.core.scheduler.Scheduler;
  */
 final class Destination {
 
-  private static final GroupRequest PING =
-      GroupRequest.of(GroupRequest.Kind.PING, 0, ByteString.EMPTY);
+  private static final GroupRequest PING = new GroupRequest.Ping(GroupRequest.Head.of(0));
 
   // The backoff starts at the ping interval divided by two to this power.
   private static final int DOUBLINGS = 4;

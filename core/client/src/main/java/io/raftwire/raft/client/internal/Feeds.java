@@ -11,6 +11,10 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import reactor.core.CoreSubscriber;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.FluxOperator;
+import reactor.core.scheduler.Scheduler;
 
 /** What the feeds of a node and of a handle have in common. */
 public final class Feeds {
@@ -25,8 +29,21 @@ public final class Feeds {
     }
   }
 
-  /** Decodes an event, and throws a {@link RaftwireException} if the codec fails. */
-  public static <C> Applied<C, @Nullable Void> decode(FeedEvent event, Codec<C> commands) {
+  /**
+   * Returns the events of some pages, which are decoded and signalled on a scheduler. It fails with
+   * a {@link RaftwireException} if the codec does.
+   */
+  public static <C> Flux<Applied<C, @Nullable Void>> events(
+      Flux<ByteString> pages, Codec<C> commands, Scheduler scheduler) {
+    return new FluxOperator<ByteString, Applied<C, @Nullable Void>>(pages) {
+      @Override
+      public void subscribe(CoreSubscriber<? super Applied<C, @Nullable Void>> actual) {
+        source.subscribe(new FeedEmitter<>(actual, event -> decode(event, commands), scheduler));
+      }
+    };
+  }
+
+  private static <C> Applied<C, @Nullable Void> decode(FeedEvent event, Codec<C> commands) {
     ByteString encoded = event.command();
     Optional<C> command;
     try {
@@ -41,6 +58,11 @@ public final class Feeds {
           "the codec cannot decode the command at position " + event.position() + ": " + e, e);
     }
     return new Applied<C, @Nullable Void>(
-        event.position(), event.term(), Instant.ofEpochMilli(event.millis()), command, null);
+        event.position(),
+        event.term(),
+        Instant.ofEpochMilli(event.millis()),
+        event.rulesVersion(),
+        command,
+        null);
   }
 }

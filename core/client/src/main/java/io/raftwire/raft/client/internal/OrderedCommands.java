@@ -66,7 +66,7 @@ public final class OrderedCommands {
     }
   }
 
-  private final Function<GroupRequest, Attempts> commands;
+  private final Function<GroupRequest.Command, Attempts> commands;
   private final Mono<Void> stopped;
   private final Scheduler timers;
   private final Scheduler results;
@@ -95,7 +95,7 @@ public final class OrderedCommands {
    * @param timeout that of an attempt
    */
   OrderedCommands(
-      Function<GroupRequest, Attempts> commands,
+      Function<GroupRequest.Command, Attempts> commands,
       Mono<Void> stopped,
       Scheduler timers,
       Scheduler results,
@@ -108,7 +108,7 @@ public final class OrderedCommands {
   }
 
   /** Returns the results in order. A response that is no success is the last one. */
-  Flux<GroupResponse> exchange(Flux<GroupRequest> requests) {
+  Flux<GroupResponse> exchange(Flux<GroupRequest.Command> requests) {
     Mono<Void> end =
         Mono.firstWithSignal(
             rejected.asMono(),
@@ -150,7 +150,7 @@ public final class OrderedCommands {
   }
 
   /** Queues a command, and emits it once the next one may be taken from the producer. */
-  private Mono<Item> add(GroupRequest request) {
+  private Mono<Item> add(GroupRequest.Command request) {
     Item item = new Item(commands.apply(request), request.body().size());
     boolean full = heldBytes.addAndGet(item.bytes) > MAX_BYTES;
     serially(() -> unsent.add(item));

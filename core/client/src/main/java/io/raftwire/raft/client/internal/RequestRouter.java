@@ -4,7 +4,6 @@ package io.raftwire.raft.client.internal;
 
 import io.raftwire.PeerUrl;
 import io.raftwire.group.GroupRequest;
-import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.group.GroupService;
@@ -17,7 +16,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;
@@ -34,9 +32,6 @@ import reactor.util.context.Context;
  * <p>A process that is slow keeps its request, because a second copy would add to an overload. An
  * attempt is given up only if its connection fails, or if a ping shows that the process is cut off
  * from its cluster. A request has no timer: one periodic sweep expires and resumes all of them.
- *
- * <p>Each attempt of a feed starts after the last page that was emitted. The processes keep
- * different amounts of history, so a feed asks all of them before it reports its position as gone.
  */
 public final class RequestRouter implements GroupService {
 
@@ -173,7 +168,9 @@ public final class RequestRouter implements GroupService {
    * while its subscriber has no demand. It calls neither a process nor its sink under its lock.
    */
   private final class Call {
-    private volatile GroupRequest request;
+    private final GroupRequest request;
+    // Null unless the request is a feed.
+    private final @Nullable FeedRoute feed;
     private final FluxSink<GroupResponse> sink;
     private final long createdAt = now();
 
@@ -187,15 +184,13 @@ public final class RequestRouter implements GroupService {
     private boolean indeterminate;
     private boolean hostOverloaded;
     private String problem = "";
-    // The processes that cannot serve a feed's next page, and why not.
-    private volatile List<Destination> lacking = List.of();
-    private @Nullable GroupResponse lack;
     // Whether the present attempt is a stream that has emitted a value, and so has no deadline.
     private boolean watching;
     private boolean done;
 
     Call(GroupRequest request, FluxSink<GroupResponse> sink) {
       this.request = request;
+      this.feed = request instanceof GroupRequest.Feed first ? new FeedRoute(first) : null;
       this.sink = sink;
     }
 
@@ -241,8 +236,12 @@ public final class RequestRouter implements GroupService {
       }
     }
 
+    private GroupRequest current() {
+      return feed == null ? request : feed.request();
+    }
+
     private boolean isClosed() {
-      return closed && request.kind() != Kind.CLOSE;
+      return closed && !(request instanceof GroupRequest.Close);
     }
 
     void sweep(long now) {
@@ -272,7 +271,7 @@ public final class RequestRouter implements GroupService {
     private boolean hasBetterDestination(Attempt running, long now) {
       if (!request.kind().isStream()
           || now - running.startedAt < timeout.toNanos()
-          || !destinations.moves(request, running.to.url)) {
+          || !destinations.moves(current(), running.to.url)) {
         return false;
       }
       Destination best = choose(List.of());
@@ -301,19 +300,19 @@ public final class RequestRouter implements GroupService {
         excluded = tried;
       }
       Destination to = isClosed() ? null : choose(excluded);
-      if (to == null && !excluded.isEmpty() && !request.retried() && !isClosed()) {
+      if (to == null && !excluded.isEmpty() && !request.head().retried() && !isClosed()) {
         excluded = List.of();
         to = choose(excluded);
       }
       if (to != null) {
         send(new Attempt(this, to, excluded));
-      } else if (isClosed() || request.retried() || isDenied(false) || allLack()) {
+      } else if (isClosed() || request.head().retried() || isDenied(false) || allLack()) {
         fail();
       }
     }
 
     private List<PeerUrl> urls() {
-      return destinations.urls(request, leaders.getOrDefault(request.group(), 0L));
+      return destinations.urls(current(), leaders.getOrDefault(request.group(), 0L));
     }
 
     /** Returns the best process that is up. One that is cut off can still serve stale queries. */
@@ -322,7 +321,7 @@ public final class RequestRouter implements GroupService {
       boolean anyUp = false;
       for (PeerUrl url : urls()) {
         Destination endpoint = endpoint(url);
-        if (lacking.contains(endpoint)) {
+        if (feed != null && feed.isLacking(endpoint)) {
           continue;
         }
         if (!endpoint.is(Status.OK)) {
@@ -342,9 +341,10 @@ public final class RequestRouter implements GroupService {
     }
 
     private boolean allLack() {
-      return !lacking.isEmpty()
+      return feed != null
+          && feed.isLacking()
           && !destinations.omitsReplica(request.group())
-          && urls().stream().map(RequestRouter.this::endpoint).allMatch(lacking::contains);
+          && urls().stream().map(RequestRouter.this::endpoint).allMatch(feed::isLacking);
     }
 
     /**
@@ -376,7 +376,7 @@ public final class RequestRouter implements GroupService {
         }
         attempt = next;
       }
-      Flux.defer(() -> destinations.send(next.to.url, request)).subscribe(next);
+      Flux.defer(() -> destinations.send(next.to.url, current())).subscribe(next);
     }
 
     void receive(Attempt from, GroupResponse response) {
@@ -395,10 +395,8 @@ public final class RequestRouter implements GroupService {
         }
         from.emitting = true;
         watching = true;
-        if (request.kind() == Kind.FEED) {
-          request = request.withPosition(response.position() + 1);
-          lacking = List.of();
-          lack = null;
+        if (feed != null) {
+          feed.passed(response);
         }
         more = demand == Long.MAX_VALUE || --demand > 0;
       }
@@ -419,23 +417,16 @@ public final class RequestRouter implements GroupService {
           return;
         }
         attempt = null;
-        indeterminate |= response.indeterminate() && request.kind() == Kind.COMMAND;
-        if (request.kind() == Kind.FEED
-            && (status == Status.COMPACTED || status == Status.REJECTED)) {
+        indeterminate |= response.indeterminate() && request instanceof GroupRequest.Command;
+        if (feed != null && feed.failed(from.to, response)) {
           restartIfWatching();
-          lacking = Stream.concat(lacking.stream(), Stream.of(from.to)).toList();
-          // A subscriber can recover from a position that is gone, but not from an old release.
-          lack = lack == null || status == Status.COMPACTED ? response : lack;
         } else if (status == Status.NO_LEADER
             || status == Status.NOT_RUNNING
             || status == Status.HOST_OVERLOADED
-            || (status == Status.FORBIDDEN && request.kind() == Kind.PING)
+            || (status == Status.FORBIDDEN && request instanceof GroupRequest.Ping)
             // A replica terminates a stream with a timeout once it lags.
             || (watching && status == Status.TIMEOUT)) {
           prepareNext(from, response);
-          // Some replicas of that host's group lack a feed's position, and it cannot ask the
-          // others.
-          lack = response.position() == 0 ? lack : response.withStatus(Status.COMPACTED);
         } else {
           done = true;
           outcome =
@@ -480,7 +471,7 @@ public final class RequestRouter implements GroupService {
         hostOverloaded = failure.status() == Status.HOST_OVERLOADED;
       }
       // The first other process is tried at once. Further failures mean that no leader is elected.
-      boolean pauses = ++failures >= 2 && !request.retried();
+      boolean pauses = ++failures >= 2 && !request.head().retried();
       resumeAt = now() + (pauses ? pingNanos >> Math.max(2, 8 - failures) : 0);
     }
 
@@ -505,12 +496,11 @@ public final class RequestRouter implements GroupService {
           return;
         }
         done = true;
-        if (lack == null || isClosed() || status == Status.FORBIDDEN) {
-          failure = failure(hostOverloaded ? Status.HOST_OVERLOADED : status, why);
-        } else {
-          // Until the deadline, a process that is down or not ready may still have the position.
-          failure = allLack || now() - deadline >= 0 ? lack : lack.withStatus(Status.NO_LEADER);
-        }
+        GroupResponse lack = feed == null ? null : feed.failure(allLack || now() - deadline >= 0);
+        failure =
+            lack == null || isClosed() || status == Status.FORBIDDEN
+                ? failure(hostOverloaded ? Status.HOST_OVERLOADED : status, why)
+                : lack;
       }
       complete(failure);
     }
@@ -529,7 +519,7 @@ public final class RequestRouter implements GroupService {
     }
 
     private GroupResponse failure(Status status, String skipped) {
-      indeterminate |= attempt != null && request.kind() == Kind.COMMAND;
+      indeterminate |= attempt != null && request instanceof GroupRequest.Command;
       String within = " within " + timeout.toMillis() + " ms";
       if (isClosed()) {
         return GroupResponse.failure(

@@ -6,15 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupRequest.Head;
 import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupRequest.Session;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
+import io.raftwire.group.QueryConsistency.Level;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.StringJoiner;
 import java.util.stream.IntStream;
@@ -37,7 +38,7 @@ class ClientSessionTest {
   private final List<Session> sent = new ArrayList<>();
   private final List<GroupResponse> responses = new ArrayList<>();
   private final Queue<Flux<GroupResponse>> locations = new ArrayDeque<>();
-  private final List<GroupRequest> queries = new ArrayList<>();
+  private final List<GroupRequest.Query> queries = new ArrayList<>();
   private long located;
 
   private Flux<GroupResponse> route(GroupRequest request) {
@@ -45,11 +46,14 @@ class ClientSessionTest {
       GroupResponse found = new GroupResponse(Status.OK, false, null, ++located, 0, null);
       return locations.isEmpty() ? Flux.just(found) : locations.remove().defaultIfEmpty(found);
     }
-    if (request.kind() == Kind.QUERY) {
-      queries.add(request);
+    if (request instanceof GroupRequest.Query query) {
+      queries.add(query);
       return Flux.just(OK);
     }
-    sent.add(request.session());
+    sent.add(
+        request instanceof GroupRequest.Close close
+            ? close.session()
+            : ((GroupRequest.Command) request).session());
     return script.isEmpty() ? Flux.just(OK) : script.remove();
   }
 
@@ -59,7 +63,7 @@ class ClientSessionTest {
   }
 
   private Flux<GroupResponse> command() {
-    return session.exchange(GroupRequest.of(Kind.COMMAND, 0, ByteString.EMPTY));
+    return session.exchange(new GroupRequest.Command(Head.of(0), ByteString.EMPTY, 0, "", null));
   }
 
   /** One command is subscribed twice. */
@@ -147,7 +151,10 @@ class ClientSessionTest {
   void aCallerThatCannotReturnReleasesItsCommandWhenItCancels() {
     Sinks.One<GroupResponse> pending = Sinks.one();
     script.add(pending.asMono().flux());
-    session.exchangeOnce(GroupRequest.of(Kind.COMMAND, 0, ByteString.EMPTY)).subscribe().dispose();
+    session
+        .exchangeOnce(new GroupRequest.Command(Head.of(0), ByteString.EMPTY, 0, "", null))
+        .subscribe()
+        .dispose();
     command().subscribe();
 
     assertThat(pending.currentSubscriberCount()).isZero();
@@ -192,23 +199,20 @@ class ClientSessionTest {
 
   @Test
   void onlyAStaleQueryWaitsForTheLatestResult() {
-    query("stale");
+    query(Level.STALE);
     script.add(Flux.just(withIndex(Status.OK, 40)));
     script.add(Flux.just(withIndex(Status.OK, 30)));
     script.add(Flux.just(withIndex(Status.NO_LEADER, 50)));
     Flux.defer(this::command).repeat(2).subscribe();
-    query("stale");
-    query("lease");
+    query(Level.STALE);
+    query(Level.LEASE);
 
-    assertThat(queries).extracting(GroupRequest::minIndex).containsExactly(0L, 40L, 0L);
-    assertThat(queries).extracting(GroupRequest::session).containsOnlyNulls();
+    assertThat(queries).extracting(GroupRequest.Query::minIndex).containsExactly(0L, 40L, 0L);
   }
 
-  private void query(String consistency) {
+  private void query(Level consistency) {
     session
-        .exchange(
-            new GroupRequest(
-                Kind.QUERY, 0, ByteString.EMPTY, consistency, 0, "", null, 0, false, Map.of(), 0))
+        .exchange(new GroupRequest.Query(Head.of(0), ByteString.EMPTY, 0, consistency, 0))
         .subscribe();
   }
 
@@ -263,7 +267,8 @@ class ClientSessionTest {
   @Test
   void pendingCommandsHaveAMaxSizeWhichASingleOneMayExceed() {
     ClientSession bounded = new ClientSession(7, this::route, time, Duration.ofSeconds(10), 10);
-    GroupRequest large = GroupRequest.of(Kind.COMMAND, 0, ByteString.copyFrom(new byte[11]));
+    GroupRequest large =
+        new GroupRequest.Command(Head.of(0), ByteString.copyFrom(new byte[11]), 0, "", null);
     Flux<GroupResponse> unknown = bounded.exchange(large);
     script.add(Flux.just(parse("TIMEOUT?")));
     unknown.subscribe();

@@ -55,6 +55,7 @@ class DefaultRaftGroupTest {
         new Codecs<>(Codec.LONG, Codec.LONG, Codec.LONG, Codec.LONG),
         request -> Flux.just(responses),
         (requests, scheduler) -> Flux.never(),
+        results,
         results);
   }
 

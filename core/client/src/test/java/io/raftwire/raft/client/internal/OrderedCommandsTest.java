@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.group.GroupRequest;
-import io.raftwire.group.GroupRequest.Kind;
+import io.raftwire.group.GroupRequest.Head;
 import io.raftwire.group.GroupRequest.Session;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
@@ -36,7 +36,8 @@ class OrderedCommandsTest {
   private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
   private final ClientSession session =
       new ClientSession(7, this::route, time, Duration.ofSeconds(8), Long.MAX_VALUE);
-  private final Sinks.Many<GroupRequest> producer = Sinks.many().unicast().onBackpressureBuffer();
+  private final Sinks.Many<GroupRequest.Command> producer =
+      Sinks.many().unicast().onBackpressureBuffer();
   private final Map<String, Sinks.One<GroupResponse>> pending = new HashMap<>();
   private final List<String> events = new ArrayList<>();
 
@@ -102,7 +103,7 @@ class OrderedCommandsTest {
   @Test
   void theProducerWaitsWhileItsCommandsExceedFourMebibytes() {
     AtomicInteger taken = new AtomicInteger();
-    Flux<GroupRequest> commands =
+    Flux<GroupRequest.Command> commands =
         Flux.range(0, 100)
             .doOnNext(any -> taken.incrementAndGet())
             .map(number -> command(large(number)));
@@ -155,16 +156,16 @@ class OrderedCommandsTest {
     }
   }
 
-  private static GroupRequest command(String name) {
-    return GroupRequest.of(Kind.COMMAND, 0, ByteString.copyFromUtf8(name));
+  private static GroupRequest.Command command(String name) {
+    return new GroupRequest.Command(Head.of(0), ByteString.copyFromUtf8(name), 0, "", null);
   }
 
   private Flux<GroupResponse> route(GroupRequest request) {
-    Session number = request.session();
-    if (number == null) {
+    if (!(request instanceof GroupRequest.Command command)) {
       return Flux.just(new GroupResponse(Status.OK, false, null, 1, 0, null));
     }
-    String name = request.body().toStringUtf8();
+    Session number = command.session();
+    String name = command.body().toStringUtf8();
     events.add(name + "#" + number.sequence() + (number.after() == 0 ? "" : "<" + number.after()));
     Sinks.One<GroupResponse> response = Sinks.one();
     pending.put(name, response);

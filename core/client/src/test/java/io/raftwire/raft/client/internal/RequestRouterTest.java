@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.raftwire.PeerUrl;
 import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupRequest.Head;
 import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
+import io.raftwire.group.QueryConsistency.Level;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,7 +72,7 @@ class RequestRouterTest implements RequestRouter.Destinations {
   }
 
   private void request(Kind kind) {
-    router.exchange(GroupRequest.of(kind, 0, ByteString.EMPTY)).subscribe(responses::add);
+    router.exchange(of(kind)).subscribe(responses::add);
   }
 
   private void advance(long seconds) {
@@ -122,7 +124,7 @@ class RequestRouterTest implements RequestRouter.Destinations {
     TestPublisher<GroupResponse> late = TestPublisher.create();
     processes.put("a", late.flux());
     router
-        .exchange(GroupRequest.of(kind, 0, ByteString.EMPTY))
+        .exchange(of(kind))
         .subscribe(
             response -> {
               responses.add(response);
@@ -279,7 +281,7 @@ class RequestRouterTest implements RequestRouter.Destinations {
     processes.put("a", first.flux());
     processes.put("b", Flux.just(OK).concatWith(Flux.never()));
 
-    StepVerifier.create(router.exchange(GroupRequest.of(Kind.WATCH, 0, ByteString.EMPTY)), 1)
+    StepVerifier.create(router.exchange(of(Kind.WATCH)), 1)
         .then(() -> first.next(OK).assertMaxRequested(0).error(new IOException("reset")))
         .expectNext(OK)
         .then(() -> pingResponses.put("a", DOWN))
@@ -394,7 +396,7 @@ class RequestRouterTest implements RequestRouter.Destinations {
     processes.putAll(Map.of("a", first.flux(), "b", second.flux()));
     Disposable call =
         new RequestRouter(this, time, new Random(1), Duration.ofMillis(700))
-            .exchange(GroupRequest.of(Kind.COMMAND, 0, ByteString.EMPTY))
+            .exchange(of(Kind.COMMAND))
             .subscribe();
 
     pingResponses.put("a", CUT_OFF);
@@ -453,9 +455,7 @@ class RequestRouterTest implements RequestRouter.Destinations {
   void aReceiverTriesEachProcessOnce() {
     processes.put("a", behavior("NO_LEADER"));
     processes.put("b", behavior("NO_LEADER"));
-    router
-        .exchange(GroupRequest.of(Kind.COMMAND, 0, ByteString.EMPTY).asAttempt(0))
-        .subscribe(responses::add);
+    router.exchange(of(Kind.COMMAND).asAttempt(0)).subscribe(responses::add);
 
     assertThat(attempts).containsExactly("a", "b");
     assertThat(responses).extracting(GroupResponse::status).containsExactly(Status.NO_LEADER);
@@ -478,5 +478,18 @@ class RequestRouterTest implements RequestRouter.Destinations {
     assertThat(responses)
         .extracting(GroupResponse::status)
         .containsExactly(Status.OK, Status.OK, Status.NOT_RUNNING);
+  }
+
+  private static GroupRequest of(Kind kind) {
+    Head head = Head.of(0);
+    return switch (kind) {
+      case COMMAND -> new GroupRequest.Command(head, ByteString.EMPTY, 0, "", null);
+      case QUERY -> new GroupRequest.Query(head, ByteString.EMPTY, 0, Level.LINEARIZABLE, 0);
+      case WATCH -> new GroupRequest.Watch(head, ByteString.EMPTY, 0);
+      case FEED -> new GroupRequest.Feed(head, 1);
+      case PING -> new GroupRequest.Ping(head);
+      case LOCATE -> new GroupRequest.Locate(head);
+      case CLOSE -> new GroupRequest.Close(head, new GroupRequest.Session(1, 1, 1, 0));
+    };
   }
 }

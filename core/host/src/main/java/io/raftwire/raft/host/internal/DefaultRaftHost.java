@@ -603,8 +603,8 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
     }
 
     @Override
-    public List<PeerUrl> remoteUrls(long group, long leader) {
-      GroupRecord known = catalog.group(group);
+    public List<PeerUrl> remoteUrls(GroupRequest request, long leader) {
+      GroupRecord known = catalog.group(request.group());
       // A request to a host that is silent would wait for the connection's timeout.
       return Stream.ofNullable(known)
           .flatMap(GroupRecords::members)

@@ -113,6 +113,11 @@ final class GroupRegistry {
     return Mono.when(new TreeMap<>(operations).values().stream().map(Sinks.Empty::asMono).toList());
   }
 
+  /** Returns whether an operation on a group is pending. */
+  boolean isBusy(long group) {
+    return operations.containsKey(group);
+  }
+
   @Nullable DefaultRaftNode<?, ?, ?> running(long group) {
     DefaultRaftNode<?, ?, ?> node = nodes.get(group);
     return node != null && node.lifecycle.isRunning() ? node : null;

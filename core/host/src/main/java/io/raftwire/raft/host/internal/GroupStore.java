@@ -22,6 +22,7 @@ import io.raftwire.raft.node.internal.runtime.LogWriter;
 import io.raftwire.raft.node.internal.runtime.OwnId;
 import io.raftwire.raft.node.internal.startup.Fence;
 import io.raftwire.raft.node.internal.startup.LocalIdentity;
+import io.raftwire.raft.node.internal.startup.LogStart;
 import io.raftwire.raft.node.internal.startup.Recovery;
 import io.raftwire.raft.node.internal.startup.Restore;
 import io.raftwire.raft.node.spi.Environment;
@@ -202,6 +203,11 @@ public final class GroupStore {
     return backup(group) != null && logOf(group).lastIndex() == 0;
   }
 
+  /** Returns whether the cluster of hosts was founded by releases whose groups skip indexes. */
+  public boolean skipsIndexes() {
+    return stored(Catalog.GROUP).getSkipsIndexes();
+  }
+
   /** Returns the revision of a group's record at which the restore of its replica began. */
   public long restoredRevision(long group) {
     return stored(group).getRevision();
@@ -217,7 +223,7 @@ public final class GroupStore {
 
   /** Stores the replica that the catalog has assigned to this host. */
   public Mono<Void> create(GroupRecord group, MemberId member) {
-    StoredGroup.Builder stored = StoredGroup.newBuilder();
+    StoredGroup.Builder stored = StoredGroup.newBuilder().setSkipsIndexes(group.getSkipsIndexes());
     if (group.getFoundersList().stream().anyMatch(founder -> founder.getId() == member.value())) {
       stored.addAllFounders(group.getFoundersList());
     }
@@ -282,7 +288,7 @@ public final class GroupStore {
     Identity forced =
         new Identity(replica.member(), ClusterId.of(newId()), newId(), stored.toByteString());
     Path state = stateDirectory(group, replica.member());
-    return logOf(group).lastIndex() == 0
+    return LogStart.isEmpty(logOf(group))
         ? Mono.empty()
         : Blocking.call(applyPool, () -> writer.directory().export(group, forced, state, aside));
   }

@@ -239,7 +239,7 @@ public final class PlacementDriver implements Ticker.Target {
         .then(live.onErrorResume(tooFew -> again))
         .flatMap(
             hosts -> {
-              command.clearLive();
+              command.clearLive().setSkipsIndexes(reconciler.maySkipIndexes(chosen));
               hosts.forEach(id -> command.putLive(id.value(), ""));
               return reconciler.propose(command);
             })

@@ -28,9 +28,11 @@ import io.raftwire.raft.node.internal.lifecycle.ReplicaRuntime;
 import io.raftwire.raft.node.internal.proto.CatalogCommand;
 import io.raftwire.raft.node.internal.proto.GroupRecord;
 import io.raftwire.raft.node.internal.proto.MemberRecord;
+import io.raftwire.raft.node.internal.proto.MemberReport;
 import io.raftwire.raft.node.internal.proto.Operation;
 import io.raftwire.raft.node.internal.runtime.Arguments;
 import io.raftwire.raft.node.internal.runtime.HostConfig;
+import io.raftwire.raft.node.internal.runtime.HostMonitor;
 import io.raftwire.raft.node.internal.runtime.Ticker;
 import io.raftwire.raft.node.internal.startup.LocalIdentity;
 import io.raftwire.raft.node.spi.Environment;
@@ -275,7 +277,9 @@ final class Reconciler implements Ticker.Target {
 
   private Place place(long id) {
     GroupRecord group = requireNonNull(catalog.group(id));
-    return HostReadiness.place(group, health(group), config.id(), groups.isReady(id));
+    Place place = HostReadiness.place(group, health(group), config.id(), groups.isReady(id));
+    // A forced group seems stopped until the catalog has accepted this host's replica.
+    return place == Place.EXCUSED && groups.isBusy(id) ? Place.AWAITED : place;
   }
 
   private void updateAwaited() {
@@ -286,6 +290,15 @@ final class Reconciler implements Ticker.Target {
     List<MemberId> all = node().status().members().voters();
     return all.stream().filter(id -> host.runs(RaftHost.hostOf(id), Catalog.GROUP)).count()
         > all.size() / 2;
+  }
+
+  /** Returns whether a new group may skip indexes, given the hosts that a caller has chosen. */
+  boolean maySkipIndexes(List<Long> chosen) {
+    // A host that is silent may run an earlier release, unless the whole cluster is younger.
+    HostMonitor monitor = host.monitor();
+    return monitor.liveHosts().values().stream().allMatch(MemberReport::getSkipsIndexes)
+        && (store.skipsIndexes()
+            || chosen.stream().allMatch(id -> monitor.report(MemberId.of(id)) != null));
   }
 
   GroupHealth health(GroupRecord group) {

@@ -16,7 +16,7 @@
  *   raft     ReadyLoop.persisted       MsgAppResp (a); the leader commits at a quorum
  * on each member, once a MsgApp or a heartbeat (a) has brought the commit index
  *   raft     Commits.dispatch          on the proposer, Proposals.committed finds the Proposal
- *   apply    Applier.applySlice        Sessions filters duplicates; StateMachine.apply, flush
+ *   apply    Applier, Calls.apply      Sessions filters duplicates; StateMachine.apply, flush
  *   results  ProposalMono.done         on the proposer, signals the result
  *
  * (a) from Peers.send on one member to Inbound.step on another
@@ -87,6 +87,7 @@
  *  6  proposal    takes a command to its commit
  *     startup     founds, joins and recovers
  *     log         appends and reads entries
+ *     compare     compares the members' states, and changes their rules
  *  5  apply       calls the state machine
  *     foreign     has what differs in a cluster with etcd members
  *  4  membership  changes the members

@@ -19,6 +19,7 @@ public interface LogAccess {
   /**
    * Reads committed entries, and waits without a timeout if there are none from that index on yet.
    *
+   * @param from an index, or 1 for the first entry that the cluster has had
    * @param maxBytes the maximum total size; at least one entry is returned regardless
    * @return consecutive entries. Empty if the node terminates first; fails with a {@link
    *     CompactedException} if the first entry is no longer in the log.

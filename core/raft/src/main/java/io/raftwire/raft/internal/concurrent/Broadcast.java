@@ -20,7 +20,7 @@ import reactor.core.publisher.FluxSink;
 public final class Broadcast<T> {
 
   // Guarded by this. The latest value no longer changes after the close.
-  private final Set<FluxSink<T>> subscribers = new LinkedHashSet<>();
+  private final Set<FluxSink<T>> subscribers = LinkedHashSet.newLinkedHashSet(1);
   private @Nullable T latest;
   private boolean closed;
 

@@ -9,6 +9,7 @@ package io.raftwire.raft.internal.driver;
  */
 final class BatchSize {
 
+  // This also bounds the commands in an entry, which has 1,000 positions.
   static final int MAX_COMMANDS = 256;
 
   private static final int ELECTION_TIMEOUTS = 3;

@@ -39,6 +39,9 @@ public final class CommandEntry {
   // A larger command has its entry and its message to itself.
   private static final int MAX_COPY_BYTES = 1 << 20;
 
+  // As in the node's Positions. Applications store positions, so this must never change.
+  private static final long POSITIONS_PER_ENTRY = 1000;
+
   private CommandEntry() {}
 
   public static ByteString encode(Header header, List<ByteString> commands) {
@@ -62,6 +65,11 @@ public final class CommandEntry {
   public static int count(Entry entry) {
     ByteBuffer header = headerBytes(entry);
     return header.getLong(1) == entry.getTerm() ? header.getInt(33) : 0;
+  }
+
+  /** Returns the position of the first command. The others have the next ones. */
+  static long firstPosition(Entry entry) {
+    return entry.getIndex() * POSITIONS_PER_ENTRY - count(entry) + 1;
   }
 
   /**

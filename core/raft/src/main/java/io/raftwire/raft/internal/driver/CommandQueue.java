@@ -185,10 +185,11 @@ public final class CommandQueue<R> implements EntryQueue {
   public <C> List<Command<C, R>> commandsOf(Entry entry, Function<ByteString, C> decoder) {
     Batch<R> batch = batchOf(entry);
     List<Command<C, R>> commands = new ArrayList<>();
+    long position = CommandEntry.firstPosition(entry);
     for (ByteString command : CommandEntry.commands(entry)) {
       Consumer<@Nullable R> caller =
           batch == null ? result -> {} : batch.calls.get(commands.size())::complete;
-      commands.add(new Command<>(entry.getIndex(), decoder.apply(command), caller));
+      commands.add(new Command<>(entry.getIndex(), position++, decoder.apply(command), caller));
     }
     return commands;
   }

@@ -70,6 +70,9 @@ public final class DriverLifecycle {
   private final StatusFeed statuses;
   private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.NEW);
   private final SharedOutcome<Void> idle = new SharedOutcome<>();
+  // The signal of a stop or a failure. A stage's cancellation gives none, because the pipeline may
+  // be about to signal the error that has caused it.
+  private final SharedOutcome<Void> shutdown = new SharedOutcome<>();
   // Once run has a subscriber, this completes when that has closed all parts.
   private final AtomicReference<@Nullable Mono<Void>> running = new AtomicReference<>();
 
@@ -145,6 +148,12 @@ public final class DriverLifecycle {
     Mono<Void> opened = managed == null ? Mono.empty() : managed.open();
     Mono<Void> released = managed == null ? Mono.empty() : managed.close();
     SharedOutcome<Void> finished = new SharedOutcome<>();
+    // Other work in the pipeline, such as a timer, would keep the parts open for ever.
+    Mono<Void> over =
+        Flux.concatDelayError(shutdown.mono(), idle.mono(), stages.terminated())
+            .onErrorStop()
+            .then();
+    Mono<Void> untilOver = Mono.firstWithSignal(pipeline, over);
     return Mono.usingWhen(
         Mono.fromCallable(
             () -> {
@@ -154,7 +163,7 @@ public final class DriverLifecycle {
               }
               return this;
             }),
-        unused -> opened.then(bound.start()).onErrorStop().doOnError(this::fail).then(pipeline),
+        unused -> opened.then(bound.start()).onErrorStop().doOnError(this::fail).then(untilOver),
         unused ->
             Flux.concatDelayError(stop(), idle.mono(), bound.stop(), released)
                 .onErrorStop()
@@ -187,6 +196,7 @@ public final class DriverLifecycle {
             threads.tasks.execute(
                 () -> {
                   terminate(null);
+                  threads.workers.execute(() -> shutdown.close(Mono.empty()));
                   threads.workers.execute(sink::success);
                 }));
   }
@@ -335,6 +345,9 @@ public final class DriverLifecycle {
     }
     DriverStoppedException error = new DriverStoppedException(cause);
     stopped = error;
+    if (cause != null) {
+      shutdown.close(Mono.error(cause));
+    }
     transport.disposeInbound();
     stages.messages.close();
     threads.terminalSignals.execute(transport::dispose);

@@ -13,12 +13,16 @@ import io.raftwire.raft.driver.DriverStatus.Condition;
 import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raft.driver.UpgradeRequiredException;
 import io.raftwire.raftpb.Message;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /** The application's stages, for which the algorithm's thread may have to wait. */
 public final class Stages {
@@ -30,6 +34,7 @@ public final class Stages {
   private final SnapshotStage snapshots;
   private final DriverThreads threads;
   private final Runnable cancelled;
+  private final Set<Sinks.Empty<Void>> subscriptions = ConcurrentHashMap.newKeySet();
   private volatile @Nullable UpgradeRequiredException halted;
 
   /**
@@ -57,27 +62,53 @@ public final class Stages {
 
   /** See {@link RaftDriver#saveWith}. */
   public Mono<Void> saveWith(Function<LogWrite, Mono<Void>> function) {
-    return save.run(write -> requireResult(function.apply(write)));
+    return save.run(write -> requireResult(function.apply(write))).as(this::tracked);
   }
 
   /** See {@link RaftDriver#applyWith}. */
   public Mono<Void> applyWith(Function<Committed, Mono<Void>> function) {
     // After a halt, the work still passes through the stage, so that no backlog stops the log.
-    return apply.run(
-        work ->
-            halted != null
-                ? Mono.empty()
-                : Mono.defer(() -> requireResult(function.apply(work)))
-                    .doOnSuccess(done -> snapshots.applied(work))
-                    .doOnError(UpgradeRequiredException.class, cause -> halted = cause)
-                    .onErrorComplete(UpgradeRequiredException.class));
+    return apply
+        .run(
+            work ->
+                halted != null
+                    ? Mono.empty()
+                    : Mono.defer(() -> requireResult(function.apply(work)))
+                        .doOnSuccess(done -> snapshots.applied(work))
+                        .doOnError(UpgradeRequiredException.class, cause -> halted = cause)
+                        .onErrorComplete(UpgradeRequiredException.class))
+        .as(this::tracked);
   }
 
   /** See {@link RaftDriver#snapshotWith}. */
   public Mono<Void> snapshotWith(LongPredicate isDue, Function<Checkpoint, Mono<Void>> take) {
     return snapshots
         .run(isDue, at -> requireResult(take.apply(at)))
-        .doOnCancel(() -> threads.tasks.execute(cancelled));
+        .doOnCancel(() -> threads.tasks.execute(cancelled))
+        .as(this::tracked);
+  }
+
+  private Mono<Void> tracked(Mono<Void> stage) {
+    return Mono.defer(
+        () -> {
+          Sinks.Empty<Void> done = Sinks.empty();
+          subscriptions.add(done);
+          return stage.doFinally(
+              _ -> {
+                subscriptions.remove(done);
+                done.tryEmitEmpty();
+              });
+        });
+  }
+
+  /**
+   * Completes when the present subscribers of the stages that call a function have returned from
+   * their last signal. From any thread.
+   */
+  Mono<Void> terminated() {
+    return Flux.defer(() -> Flux.fromIterable(List.copyOf(subscriptions)))
+        .concatMap(Sinks.Empty::asMono)
+        .then();
   }
 
   private static Mono<Void> requireResult(Mono<Void> result) {

@@ -81,6 +81,7 @@ public final class History {
     @Nullable Outcome outcome;
     @Nullable Instant time;
     @Nullable ByteString command;
+    int rulesVersion = -1;
 
     Step(long at, long term, long operation, long requestIdsBefore) {
       this.at = at;
@@ -106,9 +107,11 @@ public final class History {
   private long horizon;
   private Instant latestTime = Instant.EPOCH;
   private long timedSteps;
+  private int rulesVersion;
   private boolean resetExpected;
   private boolean inherited;
   private boolean restored;
+  private boolean upgrades;
   private @Nullable History ancestor;
   // The history of the data with which this cluster was founded, until it applies a command itself.
   private @Nullable History origin;
@@ -219,6 +222,11 @@ public final class History {
     return ancestor;
   }
 
+  /** Notes that replicas may run different releases. */
+  public void expectUpgrade() {
+    upgrades = true;
+  }
+
   /** Lets the time go back once, because it is being reset, or else no longer. */
   public void expectReset(boolean expected) {
     resetExpected = expected;
@@ -256,6 +264,28 @@ public final class History {
     if (problem != null) {
       loop.violation("at position " + at + " of " + replica + ", the time " + time + " " + problem);
     }
+  }
+
+  /** Checks the rules of the step that a replica is applying, given the latest ones that it has. */
+  public void ruled(Object replica, long at, int version, int known) {
+    Step step = steps.get(at);
+    if (step == null) {
+      return; // reported by applying()
+    }
+    if (step.rulesVersion < 0) {
+      rulesVersion = Math.max(rulesVersion, version);
+      step.rulesVersion = rulesVersion;
+    }
+    if (version != step.rulesVersion || version > known) {
+      loop.violation(
+          "at position %d, %s follows the rules of version %d (expected: %d, and at most its own, %d)"
+              .formatted(at, replica, version, step.rulesVersion, known));
+    }
+  }
+
+  /** Returns the rules version of the latest step. */
+  public int rulesVersion() {
+    return rulesVersion;
   }
 
   /** Returns the number of steps that have got a time. */
@@ -393,7 +423,8 @@ public final class History {
         String.format(
             Locale.ROOT,
             "apply is not deterministic%s: at position %d, %s has the %s %s (expected: %s)",
-            restored ? ", or depends on something that snapshots and the state's view omit" : "",
+            (restored ? ", or depends on something that snapshots and the state's view omit" : "")
+                + (upgrades ? ", or the next release changes a rule without a rulesVersion" : ""),
             at,
             replica,
             what,
@@ -404,6 +435,14 @@ public final class History {
   /** Returns the position that a linearizable read must reach if it begins now. */
   public long horizon() {
     return horizon;
+  }
+
+  /** Returns 1, or any position of this cluster up to the horizon, mostly a recent one. */
+  public long anyPosition() {
+    long first = steps.isEmpty() ? 1 : Math.max(1, steps.firstKey() - Positions.PER_ENTRY);
+    return horizon < first || loop.chance(0.1)
+        ? 1
+        : loop.chance(0.5) ? loop.between(first, horizon) : horizon - loop.skewed(horizon - first);
   }
 
   /** Returns the position that a read must reach on a copy of the log up to a position. */
@@ -465,7 +504,12 @@ public final class History {
     return step == null || step.outcome == null
         ? null
         : new Applied<ByteString, @Nullable Void>(
-            step.at, step.term, step.time, Optional.ofNullable(step.command), null);
+            step.at,
+            step.term,
+            step.time,
+            Math.max(0, step.rulesVersion),
+            Optional.ofNullable(step.command),
+            null);
   }
 
   /** Notes that a snapshot or a store has the state at a position. */

@@ -37,6 +37,9 @@ public final class RunSettings {
   /** Whether programs restart with other application versions. */
   public boolean versions;
 
+  /** Whether the built-in state machines have digests. */
+  public boolean digests;
+
   /** Whether each start of a program has its own settings; see {@link #mix}. */
   public boolean mixed;
 
@@ -87,6 +90,7 @@ public final class RunSettings {
   public long duration;
 
   public RunSettings(SimulationLoop loop, boolean smallCommands) {
+    digests = loop.seed() % 4 >= 2;
     size = loop.pick(List.of(1, 1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5, 6, 7));
     heartbeat = loop.pick(List.of(10, 50, 100)) * 1_000_000L;
     electionTimeout = heartbeat * loop.pick(List.of(2, 2, 3, 3, 3, 3, 4, 4, 5, 10));

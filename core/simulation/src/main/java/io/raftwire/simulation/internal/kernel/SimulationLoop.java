@@ -193,6 +193,11 @@ public final class SimulationLoop {
     return counters.getOrDefault(counter.name(), 0L);
   }
 
+  /** Returns how often the nodes have reached a probe. */
+  public long reached(Probe probe) {
+    return probes.getOrDefault(probe.name(), 0L);
+  }
+
   void reach(Probe probe) {
     if (probes.merge(probe.name(), 1L, Long::sum) == 1) {
       print("  probe " + probe);

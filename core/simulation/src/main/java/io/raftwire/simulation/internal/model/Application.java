@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The service that a run replicates.
  *
  * @param stateMachines creates a state machine for each start of a node
+ * @param nextRelease does so after an upgrade, or is null if there is none
  * @param commands encodes commands
  * @param results encodes results
  * @param workload returns the next command
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Application<C, R extends @Nullable Object, S extends StateMachine<C, R>>(
     Supplier<S> stateMachines,
+    @Nullable Supplier<? extends S> nextRelease,
     Codec<C> commands,
     Codec<R> results,
     Function<RandomGenerator, C> workload,
@@ -57,6 +59,13 @@ public record Application<C, R extends @Nullable Object, S extends StateMachine<
 
   private static Application<?, ?, ?> of(Supplier<HashChain> stateMachines) {
     return new Application<ByteString, @Nullable ByteString, HashChain>(
-        stateMachines, Codec.BYTES, Codec.BYTES, HashChain::command, HashChain::state, false, true);
+        stateMachines,
+        () -> stateMachines.get().withNewRules(),
+        Codec.BYTES,
+        Codec.BYTES,
+        HashChain::command,
+        HashChain::state,
+        false,
+        true);
   }
 }

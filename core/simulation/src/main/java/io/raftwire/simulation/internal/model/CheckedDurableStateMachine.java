@@ -42,7 +42,8 @@ public final class CheckedDurableStateMachine<
     long stored = store.open(application.realFiles() ? cluster.realFiles.store(disk) : directory);
     open = true;
     recovered(stored, false);
-    return disk.storeAhead ? stored + Positions.of(1_000_000) : stored;
+    // An empty store must also be ahead of a log that begins at a random index.
+    return disk.storeAhead ? stored + Positions.of(1L << 43) : stored;
   }
 
   // A store that copies its snapshot keeps its former files until the sync that follows. The hosts

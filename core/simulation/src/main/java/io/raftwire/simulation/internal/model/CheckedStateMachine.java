@@ -4,6 +4,7 @@ package io.raftwire.simulation.internal.model;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.CommandRejectedException;
+import io.raftwire.raft.client.StateDigest;
 import io.raftwire.raft.node.DurableStateMachine;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.Positions;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,7 +71,8 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
 
   static <C, R extends @Nullable Object, S extends StateMachine<C, R>>
       CheckedStateMachine<C, R, S> create(Application<C, R, S> application, NodeInstance node) {
-    S machine = application.stateMachines().get();
+    Supplier<? extends S> next = node.incarnation.upgraded ? application.nextRelease() : null;
+    S machine = next != null ? next.get() : application.stateMachines().get();
     if (!application.mayReadClock()) {
       ClockCalls.find(machine.getClass())
           .ifPresent(
@@ -91,6 +94,15 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
 
   public final long position() {
     return position;
+  }
+
+  /** Gives a built-in state machine a fault that only its digest shows, or removes that. */
+  public final void setCorrupt(boolean corrupt) {
+    ((HashChain) machine).corrupt = corrupt;
+  }
+
+  public final boolean isCorrupt() {
+    return machine instanceof HashChain chain && chain.corrupt;
   }
 
   /** Makes a later call throw. */
@@ -141,6 +153,7 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
     group.history.applying(node, position, context.position(), context.term(), number(command));
     group.history.command(context.position(), command);
     group.history.timed(node, context.position(), context.time(), group::maxQuorumOffset);
+    group.history.ruled(node, context.position(), context.rulesVersion(), machine.rulesVersion());
     injectFault(true);
     inBatch = true;
     try {
@@ -171,10 +184,34 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
     }
     group.history.applying(node, position, context.position(), context.term(), History.DEADLINE);
     group.history.timed(node, context.position(), context.time(), group::maxQuorumOffset);
+    group.history.ruled(node, context.position(), context.rulesVersion(), machine.rulesVersion());
     injectFault(true);
     inBatch = true;
     machine.onDeadline(context);
     applied(context.position(), new History.Outcome(false, null));
+  }
+
+  @Override
+  public final int rulesVersion() {
+    return machine.rulesVersion();
+  }
+
+  @Override
+  public final Optional<StateDigest> stateDigest() throws Exception {
+    enter("stateDigest");
+    process.spend(node.host.digestNanos);
+    node.host.digests++;
+    if (inBatch) {
+      node.violation("stateDigest ran inside a batch");
+    }
+    if (machine instanceof HashChain chain && group.digestMissesCorruption) {
+      return Optional.of(StateDigest.of(chain.state().hash()));
+    }
+    return machine instanceof HashChain && !cluster.settings.digests
+        ? Optional.empty()
+        : machine
+            .stateDigest()
+            .map(own -> new StateDigest(own.scheme(), own.hash() + group.digestChange));
   }
 
   public static History.Outcome rejection(CommandRejectedException e) {

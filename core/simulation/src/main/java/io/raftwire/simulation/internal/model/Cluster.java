@@ -136,6 +136,9 @@ public final class Cluster {
   /** Called when a node sends a message. */
   public BiConsumer<Incarnation, Message> onSend = (sender, message) -> {};
 
+  /** Whether a new machine has the next release of the state machines. */
+  public boolean upgraded;
+
   /** Whether each program that starts has the newest version of the application. */
   public boolean updated;
 

@@ -50,6 +50,15 @@ public final class Group {
   /** Called with the first replica on which a joint configuration takes effect. */
   public Consumer<NodeInstance> onJoint = node -> {};
 
+  /** Whether a member may rightly report that states differ. */
+  public boolean mayDiverge;
+
+  /** Whether the digests hide a corrupt state, which tests the checks. */
+  public boolean digestMissesCorruption;
+
+  /** What is added to each digest from now on, as if a careless release changed all states. */
+  public long digestChange;
+
   /** The operation at which every state machine throws, or a negative number. */
   public long poison = -1;
 

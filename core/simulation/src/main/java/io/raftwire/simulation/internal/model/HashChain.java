@@ -4,6 +4,7 @@ package io.raftwire.simulation.internal.model;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.CommandRejectedException;
+import io.raftwire.raft.client.StateDigest;
 import io.raftwire.raft.node.DurableStateMachine;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.simulation.internal.kernel.SimulationLoop;
@@ -40,6 +41,9 @@ class HashChain implements StateMachine<ByteString, @Nullable ByteString> {
 
   private final boolean directorySnapshot;
   private final int padding;
+  private int rulesVersion;
+  // A fault that shows only in the digest. It is stored and copied with the state.
+  boolean corrupt;
   private State state = new State(0, 0, Collections.nCopies(TIMERS, 0L));
 
   /** Creates a state machine whose snapshot and store have a number of further bytes. */
@@ -58,6 +62,22 @@ class HashChain implements StateMachine<ByteString, @Nullable ByteString> {
   static ByteString timer(int timer, long millis) {
     return TIMER.concat(
         ByteString.copyFrom(ByteBuffer.allocate(12).putInt(timer).putLong(millis).array()));
+  }
+
+  /** Turns this into the next release. */
+  final HashChain withNewRules() {
+    rulesVersion = 1;
+    return this;
+  }
+
+  @Override
+  public int rulesVersion() {
+    return rulesVersion;
+  }
+
+  @Override
+  public Optional<StateDigest> stateDigest() {
+    return Optional.of(StateDigest.of(corrupt ? ~state.hash : state.hash));
   }
 
   final State state() {
@@ -127,7 +147,10 @@ class HashChain implements StateMachine<ByteString, @Nullable ByteString> {
   }
 
   final void load(Path file) throws IOException {
-    state = decode(Files.readAllBytes(file));
+    byte[] bytes = Files.readAllBytes(file);
+    // The position is never negative.
+    corrupt = bytes.length > 0 && bytes[0] < 0;
+    state = decode(bytes);
   }
 
   private Path file(Path snapshot) {
@@ -139,7 +162,10 @@ class HashChain implements StateMachine<ByteString, @Nullable ByteString> {
     byte[] bytes =
         new byte[padding + Math.max(16 + 8 * TIMERS, 16 + Math.floorMod(state.hash, 1600))];
     Arrays.fill(bytes, (byte) state.hash);
-    ByteBuffer buffer = ByteBuffer.wrap(bytes).putLong(state.position).putLong(state.hash);
+    ByteBuffer buffer =
+        ByteBuffer.wrap(bytes)
+            .putLong(corrupt ? ~state.position : state.position)
+            .putLong(state.hash);
     state.timers.forEach(buffer::putLong);
     return bytes;
   }
@@ -148,7 +174,7 @@ class HashChain implements StateMachine<ByteString, @Nullable ByteString> {
     ByteBuffer buffer = ByteBuffer.wrap(bytes);
     State state =
         new State(
-            buffer.getLong(),
+            corrupt ? ~buffer.getLong() : buffer.getLong(),
             buffer.getLong(),
             Stream.generate(buffer::getLong).limit(TIMERS).toList());
     // Damage to the padding must show too.
@@ -163,7 +189,7 @@ class HashChain implements StateMachine<ByteString, @Nullable ByteString> {
 
     private final boolean commitsOnItsOwn;
     private @Nullable Path directory;
-    private @Nullable State committed;
+    private byte[] committed = {};
 
     Durable(boolean commitsOnItsOwn, boolean directorySnapshot, int padding) {
       super(directorySnapshot, padding);
@@ -215,7 +241,7 @@ class HashChain implements StateMachine<ByteString, @Nullable ByteString> {
     /** Replaces the store. Without an fsync of the directory, a power loss may undo that. */
     private void commit() throws IOException {
       // The sync after a restore would otherwise need space for a third copy beside the snapshot.
-      if (state().equals(committed)) {
+      if (Arrays.equals(encode(state()), committed)) {
         return;
       }
       Path temporary = Objects.requireNonNull(directory).resolve("store.tmp");
@@ -224,7 +250,7 @@ class HashChain implements StateMachine<ByteString, @Nullable ByteString> {
         channel.force(true);
       }
       Files.move(temporary, temporary.resolveSibling("store"), StandardCopyOption.ATOMIC_MOVE);
-      committed = state();
+      committed = encode(state());
     }
 
     @Override

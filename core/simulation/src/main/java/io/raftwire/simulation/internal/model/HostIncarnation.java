@@ -225,6 +225,7 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
             error ->
                 error instanceof MemberRemovedException
                     || error instanceof IllegalArgumentException
+                    || started.stream().anyMatch(node -> node.lacksRules(error))
                     // A forced host may have had a replica that was not a member of its group.
                     || String.valueOf(error.getMessage()).contains("(expected: itself among them)"),
             () -> {});
@@ -275,6 +276,7 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
     checkIsolation(node, error);
     if (!InjectedFault.explains(error)
         && !isFenced(error)
+        && !node.lacksRules(error)
         && !(error instanceof MemberRemovedException
             && node.group.consensus.mayBeRemoved(node.id))) {
       node.violation("stopped without an injected cause", error);

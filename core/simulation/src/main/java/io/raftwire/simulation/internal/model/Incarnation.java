@@ -35,6 +35,9 @@ public abstract class Incarnation {
   /** The settings with which the program was built. */
   public final RunSettings settings;
 
+  /** Whether the program has the next release of the state machines. */
+  public final boolean upgraded;
+
   /** The current node of each group. */
   public final Map<Long, NodeInstance> nodes = new TreeMap<>();
 
@@ -53,6 +56,7 @@ public abstract class Incarnation {
 
   Incarnation(Machine host, String name) {
     this.host = host;
+    this.upgraded = host.upgraded;
     this.cluster = host.cluster;
     this.loop = cluster.loop;
     this.settings = cluster.settings.forStart(loop);
@@ -210,7 +214,7 @@ public abstract class Incarnation {
         loop.count(Statistic.FAIL_STOP);
       } else if (isFenced(error)) {
         host.fencings++;
-      } else if (!excuses(error)) {
+      } else if (!excuses(error) && started.stream().noneMatch(node -> node.lacksRules(error))) {
         process.violation(
             (running ? "stopped" : "did not start") + " without an injected cause", error);
       }

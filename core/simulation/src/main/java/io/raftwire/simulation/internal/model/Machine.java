@@ -37,8 +37,16 @@ public final class Machine {
   /** The nanoseconds that each command takes to apply. */
   public long commandNanos;
 
+  /** The nanoseconds that a digest of the state takes, and how many there have been. */
+  public long digestNanos;
+
+  public long digests;
+
   /** The application version of the latest start. */
   public int version;
+
+  /** Whether the next start runs the next release of the state machines. */
+  public boolean upgraded;
 
   /** Whether any start had a version above 0. */
   public boolean wasUpgraded;
@@ -92,6 +100,7 @@ public final class Machine {
     this.id = id;
     this.urls = Network.urls(id, 2380);
     this.priority = priority;
+    this.upgraded = cluster.upgraded;
     this.disk = new Disk(cluster.loop);
   }
 

@@ -113,6 +113,15 @@ public final class NodeInstance implements NodeRecorder {
     replica.stopped();
   }
 
+  /** Returns whether an error rightly stops a member that has missed a change of the rules. */
+  boolean lacksRules(Throwable error) {
+    boolean wasAsked =
+        group.initialMembers.containsKey(id) && group.consensus.latest().all().containsKey(id);
+    return !incarnation.upgraded
+        && !wasAsked
+        && String.valueOf(error.getMessage()).contains("has the rules version");
+  }
+
   public void violation(String message) {
     violation(message, null);
   }
@@ -181,6 +190,12 @@ public final class NodeInstance implements NodeRecorder {
       }
     }
     checkVote(status.term(), group.consensus.votedTerm(id));
+    if (status.comparison().needsOperator() && !group.mayDiverge) {
+      violation(
+          "the digests of the states differ: "
+              + status.comparison()
+              + " (expected: a stateDigest that depends only on the state)");
+    }
     if (process.alive()) {
       group.onStatus.accept(this, status);
     }

@@ -113,7 +113,11 @@ final class Exchange {
       loop.print(
           "  %s>%s g%d %s %s"
               .formatted(
-                  sender, server.process, request.group(), request.kind(), request.session()));
+                  sender,
+                  server.process,
+                  request.group(),
+                  request.kind(),
+                  request instanceof GroupRequest.Command command ? command.session() : ""));
     }
     server.process.run(() -> serve(request, server));
     poll(server);

@@ -70,7 +70,8 @@ final class DeploymentRun {
 
   /** What the report counts besides the steps. */
   enum State {
-    EARLIER_POSITION_REFUSED
+    EARLIER_POSITION_REFUSED,
+    WIPED_POSITION_REFUSED
   }
 
   /** A command of the admin tool on a data directory. */
@@ -92,6 +93,8 @@ final class DeploymentRun {
   private final Map<Cluster, HostOperator> live = new LinkedHashMap<>();
   private final Map<Group, Workload> workloads = new HashMap<>();
   private final Map<Cluster, OperatorCommand> foundings = new HashMap<>();
+  // They run once the next faults are healed.
+  private final List<Runnable> laterChecks = new ArrayList<>();
   private final List<Nemesis> nemeses = new ArrayList<>();
   private final List<MemberId> freeAddresses = new ArrayList<>();
   private int addresses;
@@ -190,7 +193,7 @@ final class DeploymentRun {
       case VOLUMES_REPLACED -> replaceVolumes(target);
       case LOST_VOLUME_RETURNED -> returnVolume(target);
       case MANY_VOLUMES_LOST -> loseVolumes(target);
-      case FOUNDED_AGAIN -> injectFaults(found(target.name, destroy(target)));
+      case FOUNDED_AGAIN -> foundAgain(target);
       case BACKUP_RESTORED -> restore(target, false);
       case RESTORE_REHEARSED -> restore(target, true);
       case CLUSTER_FORCED -> force(target, loop.pick(target.hosts), isBeside());
@@ -275,6 +278,21 @@ final class DeploymentRun {
         loop.skewed(root.timeouts(3)),
         () -> foundings.put(created, OperatorCommand.found(created, () -> false)));
     return created;
+  }
+
+  /** Founds a cluster in the place of a wiped one, whose subscribers keep their positions. */
+  private void foundAgain(Cluster wiped) {
+    Cluster next = found(wiped.name, destroy(wiped));
+    injectFaults(next);
+    for (Group group : next.live()) {
+      Group former = wiped.groups.get(group.id);
+      if (former != null && former.history.effectFrom(1) != null) {
+        laterChecks.add(
+            new FeedDrills(group)
+                .resumeFromWiped(
+                    former.history, () -> !laterChecks.isEmpty() && root.network.faulty));
+      }
+    }
   }
 
   /** Shuts a cluster down for good, and returns its addresses. */
@@ -394,7 +412,7 @@ final class DeploymentRun {
     loop.run(root.timeouts(loop.between(2, 6)));
     heal();
     if (rest.isEmpty()) {
-      injectFaults(found(target.name, destroy(target)));
+      foundAgain(target);
     } else {
       // By now the survivors have contacted the initial members, which must refuse to found.
       await("the restarts", () -> target.hosts.stream().allMatch(LivenessChecker::healthy));
@@ -863,6 +881,8 @@ final class DeploymentRun {
           () -> group + ": a deadline does not fire", () -> group.nextDeadline.isEmpty());
       new FeedDrills(group).resumeFromAncestor();
     }
+    laterChecks.forEach(Runnable::run);
+    laterChecks.clear();
     await("settling", settled);
   }
 }

@@ -7,6 +7,7 @@ import io.raftwire.raft.client.RequestException;
 import io.raftwire.simulation.internal.check.FeedChecker;
 import io.raftwire.simulation.internal.check.History;
 import io.raftwire.simulation.internal.disk.Disk;
+import io.raftwire.simulation.internal.kernel.Probe;
 import io.raftwire.simulation.internal.kernel.RunSettings;
 import io.raftwire.simulation.internal.kernel.SimulationLoop;
 import io.raftwire.simulation.internal.kernel.Statistic;
@@ -19,9 +20,11 @@ import io.raftwire.simulation.internal.model.Machine;
 import io.raftwire.simulation.internal.model.NodeInstance;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -55,7 +58,7 @@ final class FeedDrills {
     NodeInstance before = loop.pick(voters);
     NavigableSet<Long> sample = new TreeSet<>(List.of(1L, horizon));
     for (int i = 0; i < SAMPLES; i++) {
-      sample.add(horizon - loop.skewed(horizon - 1));
+      sample.add(group.history.anyPosition());
     }
     long firstIndex = firstIndex(before);
     boolean retained = retainsAll(before.host);
@@ -110,7 +113,7 @@ final class FeedDrills {
         : !current.equals(former) && current.running && current.raft().status().ready();
   }
 
-  /** Returns the positions that a member reports as gone, and on request those of any failure. */
+  /** Returns the positions that a member itself lacks, and on request those of any failure. */
   private NavigableSet<Long> failing(
       NodeInstance member, NavigableSet<Long> positions, boolean anyFailure) {
     NavigableSet<Long> failing = new TreeSet<>();
@@ -118,17 +121,20 @@ final class FeedDrills {
         member,
         "a feed",
         Flux.fromIterable(positions)
-            .flatMap(
-                from ->
-                    member
-                        .raft()
-                        .applied(from)
-                        .next()
-                        .doOnNext(new FeedChecker(group.history, from, member::violation)::emitted)
-                        .doOnError(
-                            error -> anyFailure || error instanceof CompactedException,
-                            error -> failing.add(from))
-                        .onErrorComplete())
+            .concatMap(
+                from -> {
+                  long lacks = loop.reached(Probe.FEED_CONTINUES_ELSEWHERE);
+                  return member
+                      .raft()
+                      .applied(from)
+                      .next()
+                      .doOnNext(new FeedChecker(group.history, from, member::violation)::emitted)
+                      .thenReturn(false)
+                      .onErrorReturn(anyFailure)
+                      .filter(
+                          failed -> failed || loop.reached(Probe.FEED_CONTINUES_ELSEWHERE) > lacks)
+                      .doOnNext(_ -> failing.add(from));
+                })
             .then());
     return failing;
   }
@@ -166,24 +172,61 @@ final class FeedDrills {
    */
   void resumeFromAncestor() {
     History ancestor = group.history.ancestor();
-    if (ancestor == null || loop.failed() || group.up().isEmpty()) {
+    if (ancestor != null) {
+      long from = loop.chance(0.5) ? ancestor.horizon() + 1 : ancestor.anyPosition();
+      requireRefusal(ancestor, from, DeploymentRun.State.EARLIER_POSITION_REFUSED);
+    }
+  }
+
+  /**
+   * Lets a subscriber of a cluster that was wiped keep resuming on this group, which has taken its
+   * place. That goes on under faults, and ends with the returned check.
+   */
+  Runnable resumeFromWiped(History wiped, BooleanSupplier active) {
+    // The new group would soon reach that position, if it counted from the same index.
+    long from = Objects.requireNonNull(wiped.effectFrom(1)).position() + 1;
+    loop.repeat(
+        cluster.timeouts(1),
+        active,
+        () -> {
+          List<NodeInstance> members = group.up().stream().filter(node -> node.running).toList();
+          if (!members.isEmpty()) {
+            NodeInstance member = loop.pick(members);
+            Flux<?> feed = sourceOn(member).feed().apply(from);
+            member.process.run(
+                () ->
+                    feed.onErrorComplete()
+                        .subscribe(
+                            one ->
+                                member.violation(
+                                    "a feed from position "
+                                        + from
+                                        + " of a wiped cluster emitted "
+                                        + one)));
+          }
+        });
+    return () -> requireRefusal(wiped, from, DeploymentRun.State.WIPED_POSITION_REFUSED);
+  }
+
+  private FeedSubscribers.Source sourceOn(NodeInstance member) {
+    return member.incarnation instanceof HostIncarnation host && loop.chance(0.5)
+        ? FeedSubscribers.Source.of(host.process, host.raft.group(group.id))
+        : FeedSubscribers.Source.of(member);
+  }
+
+  private void requireRefusal(History former, long from, DeploymentRun.State counter) {
+    if (loop.failed() || group.up().isEmpty()) {
       return;
     }
-    long from = 1 + (loop.chance(0.5) ? ancestor.horizon() : loop.between(0, ancestor.horizon()));
     FeedChecker checker =
-        new FeedChecker(
-            ancestor, from, problem -> loop.violation("after a restore or a force, " + problem));
+        new FeedChecker(former, from, problem -> loop.violation("in a later cluster, " + problem));
     AtomicBoolean refused = new AtomicBoolean();
     for (int attempts = 3; attempts > 0 && !refused.get() && !group.up().isEmpty(); attempts--) {
       NodeInstance member = loop.pick(group.up());
-      FeedSubscribers.Source source =
-          member.incarnation instanceof HostIncarnation host && loop.chance(0.5)
-              ? FeedSubscribers.Source.of(host.process, host.raft.group(group.id))
-              : FeedSubscribers.Source.of(member);
       await(
           member,
           "a feed from the earlier position " + checker.next(),
-          source
+          sourceOn(member)
               .feed()
               .apply(checker.next())
               .doOnNext(checker::emitted)
@@ -198,9 +241,9 @@ final class FeedDrills {
               .then());
     }
     if (refused.get()) {
-      loop.count(DeploymentRun.State.EARLIER_POSITION_REFUSED);
+      loop.count(counter);
     } else {
-      loop.violation(group + " does not refuse position " + from + " of its ancestor");
+      loop.violation(group + " does not refuse position " + from + " of a former cluster");
     }
   }
 }

@@ -103,10 +103,10 @@ final class FeedSubscribers {
     long horizon = history.horizon();
     int kind = loop.random.nextInt(10);
     if (kind < 3) {
-      subscriber.startAt(history.horizon(horizon - loop.skewed(horizon)) + 1);
+      subscriber.startAt(history.horizon(history.anyPosition()) + 1);
     } else if (kind < 5) {
       // Any number is a valid position, also one within an entry or between two.
-      subscriber.startAt(1 + loop.between(0, horizon));
+      subscriber.startAt(history.anyPosition());
     } else if (kind == 5) {
       subscriber.startAt(horizon + Positions.of(UNREACHED_ENTRIES));
       subscriber.unreached = true;

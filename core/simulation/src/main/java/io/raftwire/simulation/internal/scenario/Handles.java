@@ -58,7 +58,7 @@ final class Handles {
   private final double churn;
   private final List<Caller> clients = new ArrayList<>();
   private final List<Watcher> watchers = new ArrayList<>();
-  // The latest position that each process has read, before which its stale reads must not go back.
+  // The latest state that each process has seen, before which its stale reads must not go back.
   private final Map<SimulatedProcess, Long> seen = new HashMap<>();
   // A client that knows all members; null until a feed needs one after the faults.
   private @Nullable Caller informed;
@@ -230,9 +230,9 @@ final class Handles {
       mayBeApplied = true;
       history.succeeded(operation, outcome, Long.MAX_VALUE);
       onSuccess.run();
-      if (!outcome.rejected() && !finished && loop.chance(0.3)) {
-        read(caller, ReadConsistency.STALE, history.position(operation), () -> {});
-      }
+      long position = history.position(operation);
+      // A rejection shows the state before it.
+      saw(caller, outcome.rejected() ? history.horizon(position) : position);
       if (loop.chance(0.1)) {
         retry();
       }
@@ -272,15 +272,16 @@ final class Handles {
     }
   }
 
-  private void read(Caller caller, ReadConsistency consistency, Runnable onSuccess) {
-    read(
-        caller,
-        consistency,
-        consistency == ReadConsistency.STALE ? 0 : history.horizon(),
-        onSuccess);
+  /** Notes a state that a caller has seen, and sometimes checks at once that it stays seen. */
+  private void saw(Caller caller, long position) {
+    seen.merge(caller.process, position, Math::max);
+    if (!finished && loop.chance(0.3)) {
+      read(caller, ReadConsistency.STALE, () -> {});
+    }
   }
 
-  private void read(Caller caller, ReadConsistency consistency, long horizon, Runnable onSuccess) {
+  private void read(Caller caller, ReadConsistency consistency, Runnable onSuccess) {
+    long horizon = consistency == ReadConsistency.STALE ? 0 : history.horizon();
     Mono<Long> read = caller.handle.read(consistency, ByteString.EMPTY);
     read(caller, consistency.name(), read, horizon, onSuccess);
   }
@@ -407,6 +408,7 @@ final class Handles {
             "a watch emitted the value at position " + position + " after that at " + last);
       }
       last = position;
+      saw(caller, position);
       if (slow) {
         loop.after(loop.skewed(cluster.timeouts(3)), () -> caller.process.run(() -> request(1)));
       }

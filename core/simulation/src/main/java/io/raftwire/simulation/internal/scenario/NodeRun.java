@@ -68,8 +68,16 @@ final class NodeRun {
         deadlines.start(nemesis::active);
         watchers.start(nemesis::active);
       }
+      boolean upgrades = builtIn ? loop.seed() % 8 == 6 : group.application.nextRelease() != null;
+      if (upgrades) {
+        group.history.expectUpgrade();
+        Upgrade.start(cluster, nemesis::active);
+      }
       loop.run(cluster.settings.duration);
       nemesis.finish();
+      if (upgrades) {
+        Upgrade.finish(cluster);
+      }
       serveWithMajority();
       converge();
       boolean usedFeeds = feeds.finish();

@@ -109,9 +109,8 @@ final class Queries {
   /** Reads committed entries, mostly from the disk. The call has no timeout of its own. */
   private void readLog(NodeInstance target) {
     long commit = target.raft().status().commitIndex();
-    // Nearly all indexes of a restored or forced cluster have never had an entry.
-    long first = group.history.isInherited() ? Math.max(1, commit - 100) : 1;
-    long from = loop.between(first, 1 + commit);
+    // Nearly all indexes have never had an entry, and 1 stands for the first that has.
+    long from = Math.max(2, 1 + commit - loop.skewed(200));
     loop.note(target + " reads its log from " + from);
     Disposable read =
         target

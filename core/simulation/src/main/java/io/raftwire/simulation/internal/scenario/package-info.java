@@ -12,6 +12,9 @@
  *
  * <p>{@code Simulation} lists the checks of every run. The sections below list the further ones.
  *
+ * <p>In half of the seeds, the members compare their states, and none may raise an alarm. Some of
+ * those also change the rules. {@code DivergenceSimulationTest} makes single members differ.
+ *
  * <h2>Hosts</h2>
  *
  * <ul>
@@ -73,8 +76,9 @@
  *       never applied after a definite failure.
  *   <li>Reads are linearizable. Across replicas, a watch never goes back, and gets the latest
  *       value.
- *   <li>A {@code STALE} read never goes back, and {@code readStale} keeps its max age. Both also
- *       hold if the client reads from the nearest member.
+ *   <li>A {@code STALE} read never goes back before a read, a result, a rejection or a watched
+ *       value, and {@code readStale} keeps its max age. Both also hold if the client reads from the
+ *       nearest member.
  *   <li>A new client is served once the faults are healed.
  * </ul>
  *
@@ -100,7 +104,8 @@
  * <ul>
  *   <li>Each founding yields at most one cluster, and one instance of each group.
  *   <li>A restored or forced cluster gives its commands positions beyond those of the former
- *       cluster. A feed never continues from a position of the former cluster.
+ *       cluster. A feed never continues from a position of the former cluster, nor of one that was
+ *       wiped.
  *   <li>An operator who waits for readiness loses no quorum. The hosts' readiness and the groups'
  *       health are true.
  *   <li>Deadlines fire, also after a restore.

@@ -125,7 +125,7 @@ class FeedCheckerTest {
   @SuppressWarnings("NullAway") // It does not read the type argument of a constructor call.
   private static Applied<ByteString, @Nullable Void> applied(
       long at, long term, Instant time, Optional<ByteString> command) {
-    return new Applied<ByteString, @Nullable Void>(at, term, time, command, null);
+    return new Applied<ByteString, @Nullable Void>(at, term, time, 0, command, null);
   }
 
   private void assertViolation(String message) {

@@ -8,6 +8,7 @@ import io.raftwire.MemberId;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.ClusterStatus;
+import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
 import io.raftwire.raftpb.Message;
@@ -56,6 +57,79 @@ class QuiescenceTest {
           // Each of 12 followers is swept three times, with a call, an offer and an agreement.
           assertThat(s.sent).hasSize(12 * 3 * 3);
           assertThat(s.terms()).isEqualTo(terms);
+        });
+  }
+
+  @Test
+  void aGroupIsComparedOnceAfterItsLastWriteAndThenWritesNothing() {
+    simulate(
+        settings -> settings.digests = true,
+        3,
+        s -> {
+          long written = s.leader(0).raft().status().commitIndex();
+          s.run(11_000);
+          assertThat(s.nodes(node -> node.raft().status().comparison().comparedAt().isEmpty()))
+              .isEmpty();
+          assertThat(s.leader(0).raft().status().commitIndex()).isEqualTo(written + 2);
+
+          s.run(120_000);
+          assertThat(s.leader(0).raft().status().commitIndex()).isEqualTo(written + 2);
+          s.within(2000, "sleep", s::allAsleep);
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 10, 12", "250, 4, 6", "900, 1, 3"})
+  void aSlowDigestIsComputedLessOften(long digestMillis, int min, int max) {
+    simulate(
+        settings -> settings.digests = true,
+        1,
+        s -> {
+          Machine slow = s.follower(0).host;
+          slow.digestNanos = digestMillis * MILLISECOND;
+          Runnable twoMinutes =
+              () -> {
+                for (int second = 0; second < 120; second++) {
+                  s.write(s.leader(0), 2000);
+                  s.run(1000);
+                }
+              };
+          twoMinutes.run();
+          long before = slow.digests;
+
+          twoMinutes.run();
+
+          assertThat(slow.digests - before).isBetween((long) min, (long) max);
+        });
+  }
+
+  // A host's report names only some of the groups that it should not lead.
+  @Test
+  void groupsThatDifferOnAllHostsKeepTheirLeadersAndCanBeAccepted() {
+    simulate(
+        settings -> settings.digests = true,
+        40,
+        s -> {
+          s.run(11_000);
+          for (HostDriver.Hosted hosted : s.hosts.live()) {
+            hosted.group().mayDiverge = true;
+            hosted.group().digestChange = 1;
+          }
+          s.hosts.cluster.hosts.forEach(host -> host.crash(false));
+          s.run(30_000);
+          assertThat(
+                  s.nodes(
+                      node ->
+                          node.raft().status().condition() == NodeStatus.Condition.STATE_DIFFERS))
+              .hasSize(120);
+          List<Long> terms = s.terms();
+          s.run(10_000);
+          assertThat(s.terms()).isEqualTo(terms);
+
+          Machine first = s.hosts.host(1);
+          first.current.process.run(() -> s.raft(first).admin().acceptState().subscribe());
+
+          s.within(5000, "readiness", s.hosts.cluster::isReady);
         });
   }
 
@@ -442,7 +516,8 @@ class QuiescenceTest {
         1,
         s -> {
           List<Throwable> errors = new ArrayList<>();
-          s.follower(0).raft().awaitApplied(1000).subscribe(null, errors::add);
+          var raft = s.follower(0).raft();
+          raft.awaitApplied(raft.status().commitIndex() + 1000).subscribe(null, errors::add);
           s.run(6900);
           assertThat(errors).isEmpty();
           s.run(300);

@@ -78,7 +78,7 @@ final class RaftwireClient implements Cluster {
 
   private void ping(Runnable onSuccess, Consumer<Throwable> onFailure) {
     connector
-        .exchange(url, GroupRequest.of(GroupRequest.Kind.PING, 0, ByteString.EMPTY))
+        .exchange(url, new GroupRequest.Ping(GroupRequest.Head.of(0)))
         .filter(GroupResponse::isOk)
         .single()
         .subscribe(response -> onSuccess.run(), onFailure);

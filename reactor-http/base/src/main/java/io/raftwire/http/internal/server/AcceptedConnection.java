@@ -110,6 +110,8 @@ public final class AcceptedConnection {
   private final ArrayDeque<Long> pipelined = new ArrayDeque<>(0);
   private long pipelinedBytes;
   private long unwrittenBytes;
+  // When a response last made progress. A client may keep sending while it reads nothing.
+  private long lastWriteNanos;
   // A part of a response was dropped. Later parts would make the response appear complete.
   private boolean truncated;
 
@@ -381,6 +383,11 @@ public final class AcceptedConnection {
     return channel.bytesBeforeUnwritable() < channel.config().getWriteBufferHighWaterMark();
   }
 
+  /** Returns for how long the client has not read a response that awaits it. On the event loop. */
+  public long unreadNanos() {
+    return isResponseUnread() ? now() - lastWriteNanos : 0;
+  }
+
   private void closeIf(boolean condition) {
     if (condition) {
       channel.close();
@@ -585,6 +592,7 @@ public final class AcceptedConnection {
       // The time that a response has waited for its next part does not count against the client.
       if (!isResponseUnread()) {
         lastActivityNanos = now();
+        lastWriteNanos = lastActivityNanos;
       }
       ChannelFuture write = ctx.write(message, promise.unvoid());
       write.addListener(
@@ -594,6 +602,7 @@ public final class AcceptedConnection {
               fits(0); // Lowers the charge.
             }
             lastActivityNanos = now();
+            lastWriteNanos = lastActivityNanos;
             if (last) {
               pendingResponses--;
               pipelinedBytes -= pipelined.isEmpty() ? 0 : pipelined.remove();

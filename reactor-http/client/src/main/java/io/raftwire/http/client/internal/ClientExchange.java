@@ -13,6 +13,7 @@ import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
+import io.raftwire.group.QueryConsistency;
 import io.raftwire.http.internal.netty.CorruptStreamException;
 import io.raftwire.http.internal.netty.Failures;
 import io.raftwire.http.internal.netty.LateSignals;
@@ -132,11 +133,16 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
       idleTicks = 0;
       call = new Call(++lastId, request, sink, onCarried);
       calls.put(call.id, call);
-      ready.add(call);
     }
     sink.onCancel(call::cancel);
     if (call.kind.isStream()) {
       sink.onRequest(call::demand);
+    }
+    // Only now, because onRequest omits the demand that an earlier response has used up.
+    synchronized (this) {
+      if (calls.containsKey(call.id)) {
+        ready.add(call);
+      }
     }
     wake();
     return true;
@@ -505,7 +511,7 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
   private final class Call {
     final long id;
     final Kind kind;
-    final String consistency;
+    final @Nullable QueryConsistency consistency;
     final FluxSink<GroupResponse> sink;
     final Runnable onCarried;
     @Nullable GroupRequest unsent;
@@ -517,7 +523,7 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
       this.onCarried = onCarried;
       this.id = id;
       this.kind = request.kind();
-      this.consistency = request.consistency();
+      this.consistency = request instanceof GroupRequest.Query query ? query.consistency() : null;
       this.unsent = request;
       this.sink = sink;
     }
@@ -542,10 +548,10 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
 
     /** Names the cause if a host of release 0.1.0 has refused a request that it does not know. */
     GroupResponse explain(GroupResponse response) {
-      boolean bounded = consistency.startsWith("stale-");
+      boolean bounded = consistency instanceof QueryConsistency.MaxAge;
       boolean unknown =
           response.status() == Status.INVALID
-              && (kind == Kind.FEED || bounded || consistency.equals("positioned"))
+              && (kind == Kind.FEED || bounded || consistency == QueryConsistency.Level.POSITIONED)
               && response.message().matches("(flags|consistency): .*");
       if (!unknown) {
         return response;

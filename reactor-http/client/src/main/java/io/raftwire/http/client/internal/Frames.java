@@ -10,6 +10,7 @@ import io.netty.buffer.ByteBuf;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupRequest.Head;
 import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupRequest.Session;
 import io.raftwire.group.GroupResponse;
@@ -88,18 +89,20 @@ final class Frames {
   }
 
   static ByteString write(ByteBuf out, long id, GroupRequest request) {
-    boolean feed = request.kind() == Kind.FEED;
+    boolean feed = request instanceof GroupRequest.Feed;
     int start = begin(out, FIRST_REQUEST + KINDS.indexOf(feed ? Kind.WATCH : request.kind()), id);
-    Session session = request.session();
+    Head head = request.head();
+    RequestFields fields = RequestFields.of(request);
+    Session session = fields.session();
     long after = session == null ? 0 : session.after();
     out.writeByte(
-        (request.retried() ? RETRIED : 0)
+        (head.retried() ? RETRIED : 0)
             | (session != null ? HAS_SESSION : 0)
             | (after != 0 ? HAS_AFTER : 0)
-            | (request.minIndex() != 0 ? HAS_MIN_INDEX : 0)
-            | (request.applicationVersion() != 0 ? HAS_VERSION : 0)
+            | (fields.minIndex() != 0 ? HAS_MIN_INDEX : 0)
+            | (fields.version() != 0 ? HAS_VERSION : 0)
             | (feed ? IS_FEED : 0));
-    out.writeLong(request.group()).writeLong(request.cluster());
+    out.writeLong(request.group()).writeLong(head.cluster());
     if (session != null) {
       out.writeLong(session.id()).writeLong(session.sequence());
       out.writeLong(session.floor()).writeLong(session.issuedAt());
@@ -107,16 +110,16 @@ final class Frames {
     if (after != 0) {
       out.writeLong(after);
     }
-    if (request.minIndex() != 0) {
-      out.writeLong(request.minIndex());
+    if (fields.minIndex() != 0) {
+      out.writeLong(fields.minIndex());
     }
-    if (request.applicationVersion() != 0) {
-      out.writeInt(request.applicationVersion());
+    if (fields.version() != 0) {
+      out.writeInt(fields.version());
     }
-    writeText(out, request.consistency());
-    writeText(out, request.requestId());
-    writeMap(out, GroupProtocol.trace(request.trace()));
-    return finish(out, start, request.body());
+    writeText(out, fields.consistency());
+    writeText(out, fields.requestId());
+    writeMap(out, GroupProtocol.trace(head.trace()));
+    return finish(out, start, RequestFields.body(request));
   }
 
   static ByteString write(ByteBuf out, long id, GroupResponse response) {
@@ -194,18 +197,10 @@ final class Frames {
       String consistency = readText(in);
       String requestId = readText(in);
       Map<String, String> trace = GroupProtocol.trace(readMap(in));
-      return new GroupRequest(
-          feed ? Kind.FEED : kind,
-          group,
-          rest(payload, in),
-          consistency,
-          minIndex,
-          requestId,
-          session == null ? null : session.withAfter(after),
-          cluster,
-          (flags & RETRIED) != 0,
-          trace,
-          version);
+      Session number = session == null ? null : session.withAfter(after);
+      Head head = new Head(group, cluster, (flags & RETRIED) != 0, trace);
+      return new RequestFields(version, requestId, number, consistency, minIndex)
+          .toRequest(feed ? Kind.FEED : kind, head, rest(payload, in));
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException(
           "request: truncated (expected: all fields within " + MAX_HEAD_BYTES + " bytes)", e);

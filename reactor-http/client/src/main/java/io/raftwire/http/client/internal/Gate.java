@@ -18,8 +18,10 @@ import io.raftwire.http.internal.server.Refusal;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,7 @@ import reactor.core.publisher.Mono;
  * @param services returns the service of a principal
  * @param authenticator returns the principal of a certificate and an {@code Authorization} header,
  *     or null to deny it; it does not throw
+ * @param feeds their share of the bytes
  * @param refusals counts the refusals that are not yet written, which the bytes do not cover
  * @param recorder gets the statuses of the responses
  * @param timeout the interval of a single watch's keepalives. A client may be silent for twice as
@@ -46,6 +49,7 @@ public record Gate(
     Quota connections,
     Quota watches,
     Quota bytes,
+    FeedShare feeds,
     Quota refusals,
     FloodLimiter floods,
     long maxBodyBytes,
@@ -134,6 +138,7 @@ public record Gate(
     private final @Nullable X509Certificate certificate;
     private String principal;
     private GroupService service;
+    private final AtomicLong pageBytes = new AtomicLong();
 
     private Caller(
         AcceptedConnection connection, @Nullable X509Certificate certificate, String principal) {
@@ -162,9 +167,12 @@ public record Gate(
     }
 
     /** Serves a frame. It is authenticated anew, because a token may have expired. */
-    Flux<GroupResponse> exchange(GroupRequest request, @Nullable String authorization) {
+    Flux<GroupResponse> exchange(
+        GroupRequest request, FeedShare.@Nullable Holder memory, @Nullable String authorization) {
       String present =
-          request.kind() == Kind.PING ? principal : authenticator.apply(certificate, authorization);
+          request instanceof GroupRequest.Ping
+              ? principal
+              : authenticator.apply(certificate, authorization);
       if (present == null) {
         return Flux.just(GroupResponse.failure(Status.FORBIDDEN, false, UNAUTHENTICATED));
       } else if (!present.equals(principal)) {
@@ -172,11 +180,15 @@ public record Gate(
         holder = present.isEmpty() ? holder : present;
         service = services.apply(present);
       }
-      return exchange(request);
+      return exchange(request, memory);
     }
 
-    /** Serves a request. It emits a failure instead of an error, or of completing without one. */
-    Flux<GroupResponse> exchange(GroupRequest request) {
+    /**
+     * Serves a request. It emits a failure instead of an error, or of completing without one.
+     *
+     * @param memory that of a feed, which the caller releases after each write; otherwise null
+     */
+    Flux<GroupResponse> exchange(GroupRequest request, FeedShare.@Nullable Holder memory) {
       GroupService own = service;
       if (!request.kind().isStream()) {
         return serve(own, request);
@@ -186,11 +198,30 @@ public record Gate(
           () -> watches.tryAdd(charged, 1),
           admitted ->
               admitted
-                  ? serve(own, request)
+                  ? serveStream(own, request, memory)
                   : Flux.just(
                       GroupResponse.failure(
                           Status.HOST_OVERLOADED, false, beyond("watches", watches))),
           admitted -> watches.add(charged, admitted ? -1 : 0));
+    }
+
+    /** Returns the memory of a feed on this connection. */
+    FeedShare.Holder newPageMemory() {
+      return feeds.new Holder(pageBytes, connection.channel().eventLoop());
+    }
+
+    private Flux<GroupResponse> serveStream(
+        GroupService own, GroupRequest request, FeedShare.@Nullable Holder memory) {
+      return request instanceof GroupRequest.Feed feed
+          ? new ChargedFeed(Gate.this, Objects.requireNonNull(memory), feed).pages(own)
+          : serve(own, request);
+    }
+
+    /** Returns whether the connection must be closed for other feeds. On its event loop. */
+    boolean mustGiveWay() {
+      return feeds.isShort()
+          && pageBytes.get() > 0
+          && connection.unreadNanos() >= FeedShare.PATIENCE_NANOS;
     }
 
     /** Records the first response to a request. From any thread. */

@@ -7,7 +7,6 @@ import io.raftwire.PeerRecorder;
 import io.raftwire.PeerUrl;
 import io.raftwire.group.GroupConnector;
 import io.raftwire.group.GroupRequest;
-import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.http.internal.dial.Connector;
@@ -116,7 +115,7 @@ public final class GroupClient implements GroupConnector {
       Runnable entry =
           queue(url)
               .add(
-                  request.body().size(),
+                  RequestFields.body(request).size(),
                   maxWait.toNanos(),
                   carried -> send(url, request, sink, carried),
                   refusal -> sink.next(refusal).complete());
@@ -127,7 +126,7 @@ public final class GroupClient implements GroupConnector {
   }
 
   private static boolean isCounted(GroupRequest request) {
-    return request.kind() == Kind.COMMAND || request.kind() == Kind.QUERY;
+    return request instanceof GroupRequest.Command || request instanceof GroupRequest.Query;
   }
 
   private SendQueue queue(PeerUrl url) {

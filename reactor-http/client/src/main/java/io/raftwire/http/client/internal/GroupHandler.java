@@ -4,7 +4,6 @@ package io.raftwire.http.client.internal;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -32,7 +31,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -51,10 +49,6 @@ public final class GroupHandler implements Endpoint.Handler {
 
   private static final String JSON = "application/json";
   private static final String BINARY = "application/octet-stream";
-
-  // A keepalive is an empty line among the values of a watch.
-  private static final GroupResponse KEEPALIVE = GroupResponse.ok(null);
-  private static final GroupResponse FEED_KEEPALIVE = GroupResponse.ok(ServerSentEvents.KEEPALIVE);
 
   private static final int CHECKS_PER_TIMEOUT = 5;
   // A shorter grace period would fail a slow upload that has begun just before the max age.
@@ -120,7 +114,8 @@ public final class GroupHandler implements Endpoint.Handler {
     }
     ServerExchange exchange =
         new ServerExchange(gate, caller, authorization, endpoint == Endpoint.FORWARD);
-    return supervise(exchange.run(request, response), request, maxAge, exchange::isAuthenticated);
+    return supervise(
+        exchange.run(request, response), request, caller, maxAge, exchange::isAuthenticated);
   }
 
   // Without jitter, the clients of a host that has restarted would keep reconnecting together.
@@ -132,12 +127,14 @@ public final class GroupHandler implements Endpoint.Handler {
   }
 
   /**
-   * Closes the connection of a response if its credentials are no longer accepted, or after the max
-   * age and a grace period. A client whose credentials were renewed then resumes on a new one.
+   * Closes the connection of a response if its credentials are no longer accepted, if it must give
+   * way to other feeds, or after the max age and a grace period. A client whose credentials were
+   * renewed then resumes on a new one.
    */
   private Mono<Void> supervise(
       Mono<Void> response,
       HttpServerRequest request,
+      Gate.Caller caller,
       @Nullable Duration maxAge,
       BooleanSupplier authenticated) {
     Channel channel = AcceptedConnection.channel(request);
@@ -152,6 +149,7 @@ public final class GroupHandler implements Endpoint.Handler {
           // The application's authenticator may be expensive, so it runs less often.
           if (count > maxChecks
               || !passes(request)
+              || caller.mustGiveWay()
               || (count % CHECKS_PER_TIMEOUT == 0 && !authenticated.getAsBoolean())) {
             LingeringClose.closeAtOnce(channel);
           }
@@ -178,7 +176,7 @@ public final class GroupHandler implements Endpoint.Handler {
       RequestBody body,
       @Nullable String authorization,
       @Nullable Duration maxAge) {
-    GroupRequest head = GroupProtocol.readHead(request.uri(), request.requestHeaders());
+    GroupProtocol.Pending head = GroupProtocol.readHead(request.uri(), request.requestHeaders());
     Kind kind = head.kind();
     HttpMethod method = GroupProtocol.method(kind);
     if (!request.method().equals(method)
@@ -187,7 +185,7 @@ public final class GroupHandler implements Endpoint.Handler {
     }
     // The health check of a load balancer has no credentials, and is never refused.
     if (kind == Kind.PING) {
-      return Gate.serve(gate.services().apply(""), head)
+      return Gate.serve(gate.services().apply(""), head.withBody().apply(ByteString.EMPTY))
           .next()
           .flatMap(one -> send(one, "text/plain", response));
     }
@@ -195,7 +193,6 @@ public final class GroupHandler implements Endpoint.Handler {
         method.equals(HttpMethod.GET) ? "text/plain" : contentType(request, List.of(JSON, BINARY));
     Gate.Caller caller = gate.admit(body.channel(), authorization);
     body.chargeTo(caller.owner);
-    boolean feed = kind == Kind.FEED;
     return body.readAll()
         // A stall is the network's fault. After a 400, the sender would not try again.
         .onErrorMap(
@@ -206,10 +203,11 @@ public final class GroupHandler implements Endpoint.Handler {
             cause -> new Refusal(HttpResponseStatus.BAD_REQUEST, "error reading body"))
         .flatMap(
             bytes -> {
+              GroupRequest whole = head.withBody().apply(UnsafeByteOperations.unsafeWrap(bytes));
+              FeedShare.Holder memory = kind == Kind.FEED ? caller.newPageMemory() : null;
               Flux<GroupResponse> responses =
                   caller
-                      .exchange(feed ? head : head.withBody(UnsafeByteOperations.unsafeWrap(bytes)))
-                      .map(one -> feed ? ServerSentEvents.events(one) : one)
+                      .exchange(whole, memory)
                       .map(one -> fit(one, kind, body.channel()))
                       .index(
                           (position, one) -> {
@@ -223,14 +221,17 @@ public final class GroupHandler implements Endpoint.Handler {
               }
               // An anonymous client has nothing that could expire, and curl would not resume.
               Duration limit = caller.isAnonymous(authorization) ? null : maxAge;
+              if (memory != null) {
+                // The next page is requested as soon as the previous one is written.
+                responses = responses.doOnRequest(_ -> memory.release());
+              }
+              StreamResponse stream =
+                  new StreamResponse(
+                      whole, request.requestHeaders(), response, body.channel(), gate.timeout());
               return supervise(
-                  stream(
-                      limit == null ? responses : expiring(responses, limit),
-                      feed ? FEED_KEEPALIVE : KEEPALIVE,
-                      one -> feed ? sendEvents(one, request, response) : sendLine(one, response),
-                      body.channel(),
-                      response),
+                  stream.write(limit == null ? responses : expiring(responses, limit)),
                   request,
+                  caller,
                   limit,
                   () -> caller.isAcceptedAs(Set.of(caller.principal()), authorization));
             });
@@ -258,12 +259,13 @@ public final class GroupHandler implements Endpoint.Handler {
   /** Replaces a response that exceeds the budget, after which the sender would try again. */
   private GroupResponse fit(GroupResponse response, Kind kind, Channel channel) {
     ByteString body = response.body();
-    return body == null || AcceptedConnection.tryReserve(channel, body.size())
+    // The gate has charged a page to the feeds' share.
+    return body == null || kind == Kind.FEED || AcceptedConnection.tryReserve(channel, body.size())
         ? response
         : gate.noMemory(body.size(), kind == Kind.COMMAND);
   }
 
-  private static Mono<Void> send(GroupResponse one, String type, HttpServerResponse response) {
+  static Mono<Void> send(GroupResponse one, String type, HttpServerResponse response) {
     ByteString body = GroupProtocol.write(one, response.responseHeaders());
     int code = GroupProtocol.code(one);
     if (code == HttpResponseStatus.NO_CONTENT.code()) {
@@ -275,58 +277,5 @@ public final class GroupHandler implements Endpoint.Handler {
         // Unpooled: Reactor Netty does not release a buffer that it cannot send.
         .send(Mono.just(Unpooled.wrappedBuffer(body.asReadOnlyByteBuffer())))
         .then();
-  }
-
-  private Mono<Void> stream(
-      Flux<GroupResponse> values,
-      GroupResponse keepalive,
-      Function<GroupResponse, Mono<Void>> send,
-      Channel channel,
-      HttpServerResponse response) {
-    // One write at a time, and no prefetch: a value that waits for the client would not be charged.
-    Mono<Void> written = values.takeUntil(one -> !one.isOk()).concatMap(send, 0).then();
-    Mono<Void> keepalives =
-        Flux.interval(gate.timeout(), TransportThreads.TIMER)
-            .onBackpressureDrop()
-            .filter(tick -> response.hasSentHeaders())
-            .concatMap(tick -> send.apply(keepalive), 0)
-            .then();
-    return Mono.firstWithSignal(keepalives, written)
-        // The status is sent already, so only the missing last chunk can report the failure.
-        .onErrorResume(
-            cause ->
-                Mono.fromRunnable(() -> LingeringClose.closeAtOnce(channel)).then(Mono.never()));
-  }
-
-  private Mono<Void> sendLine(GroupResponse one, HttpServerResponse response) {
-    return response.hasSentHeaders() || one.isOk()
-        ? sendChunk(GroupProtocol.line(one), "application/x-ndjson", response)
-        : send(one, "", response);
-  }
-
-  private Mono<Void> sendEvents(
-      GroupResponse one, HttpServerRequest request, HttpServerResponse response) {
-    boolean first = !response.hasSentHeaders();
-    if (first) {
-      // A cache could otherwise store a 410, or pass one principal's feed to another.
-      response.header(HttpHeaderNames.CACHE_CONTROL, "no-store");
-      if (!one.isOk() && !ServerSentEvents.staysInStream(one, request.requestHeaders())) {
-        return send(one, "", response);
-      }
-    }
-    ByteBuf text = Unpooled.wrappedBuffer(ServerSentEvents.text(one, first).asReadOnlyByteBuffer());
-    return sendChunk(text, ServerSentEvents.MEDIA_TYPE, response);
-  }
-
-  private Mono<Void> sendChunk(ByteBuf chunk, String type, HttpServerResponse response) {
-    if (!response.hasSentHeaders()) {
-      response
-          .header(GroupProtocol.STATUS, Status.OK.name())
-          .header(GroupProtocol.KEEPALIVE, Long.toString(gate.timeout().toMillis()))
-          .header(GroupProtocol.NO_BUFFERING, "no")
-          .header(HttpHeaderNames.CONTENT_TYPE, type);
-    }
-    // Not a Mono, which Reactor Netty would send as the whole body.
-    return response.send(Flux.just(chunk)).then();
   }
 }

@@ -12,6 +12,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupRequest.Head;
 import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupRequest.Session;
 import io.raftwire.group.GroupResponse;
@@ -20,10 +21,12 @@ import io.raftwire.http.internal.netty.Failures;
 import io.raftwire.http.internal.server.Refusal;
 import java.net.URLDecoder;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -67,11 +70,16 @@ final class GroupProtocol {
   private static final String LEADER = "Raftwire-Leader";
   private static final String POSITION = "Raftwire-Position";
   private static final String LAST_EVENT_ID = "Last-Event-ID";
+  // A polyfill of EventSource sends this in place of the header, which would need a preflight.
+  private static final String LAST_EVENT_PARAMETER = "lastEventId";
+  private static final String FROM = "from";
+  private static final String CONSISTENCY = "consistency";
+  private static final Map<Kind, Set<String>> PARAMETERS =
+      Map.of(Kind.QUERY, Set.of(CONSISTENCY), Kind.FEED, Set.of(FROM, LAST_EVENT_PARAMETER));
 
   private static final Pattern TARGET =
       Pattern.compile(
-          "/(?:groups/(-?[0-9]+)(?:/(commands|watch|queries|applied)"
-              + "(?:\\?consistency=([\\w%+.*-]*)|\\?from=([\\w%+.*-]*))?)?)?");
+          "/(?:groups/(-?[0-9]+)(?:/(commands|watch|queries|applied)(?:\\?([\\w%+.*=&-]+))?)?)?");
 
   // Spelled as the propagators of tracers look them up.
   private static final List<String> TRACE_HEADERS =
@@ -114,54 +122,89 @@ final class GroupProtocol {
     };
   }
 
+  /** A single request whose body has yet to arrive. */
+  record Pending(Kind kind, Function<ByteString, GroupRequest> withBody) {}
+
   /**
-   * Returns a request without its body.
+   * Reads the head of a request.
    *
    * @throws Refusal if the target or a header is invalid
    */
-  static GroupRequest readHead(String target, HttpHeaders headers) {
+  static Pending readHead(String target, HttpHeaders headers) {
     Matcher path = TARGET.matcher(target);
-    if (!path.matches()
-        || (path.group(3) != null && !"queries".equals(path.group(2)))
-        || (path.group(4) != null && !"applied".equals(path.group(2)))) {
-      throw new Refusal(
-          HttpResponseStatus.NOT_FOUND,
-          "target: %s (expected: /groups/{id} and /commands, /queries[?consistency=...], /watch or /applied[?from=...])"
-              .formatted(Failures.printable(target)));
+    if (!path.matches()) {
+      throw notFound(target);
     }
     Kind kind = kind(path);
-    String id = header(headers, REQUEST_ID);
-    String session = header(headers, SESSION);
+    Map<String, String> parameters = parameters(target, kind, path.group(3));
     String cluster = header(headers, CLUSTER);
-    String minIndex = header(headers, MIN_INDEX);
-    String version = header(headers, VERSION);
-    GroupRequest request =
-        new GroupRequest(
-            kind,
+    Head head =
+        new Head(
             kind == Kind.PING ? 0 : parse("group", path.group(1), Long::valueOf, "a 64-bit number"),
-            ByteString.EMPTY,
-            Objects.requireNonNullElse(path.group(3), ""),
-            minIndex == null ? 0 : parse(MIN_INDEX, minIndex, Long::valueOf, "a 64-bit number"),
-            id == null
-                ? ""
-                : parse(REQUEST_ID, id, GroupProtocol::requestId, "percent-encoded UTF-8"),
-            session == null
-                ? null
-                : parse(SESSION, session, GroupProtocol::session, "four or five numbers"),
             cluster == null ? 0 : parse(CLUSTER, cluster, GroupProtocol::hex, "a hexadecimal id"),
             "true".equals(header(headers, RETRIED)),
-            trace(headers::get),
-            version == null ? 0 : parse(VERSION, version, Integer::valueOf, "a 32-bit number"));
-    return kind == Kind.FEED ? request.withPosition(start(path.group(4), headers)) : request;
+            trace(headers::get));
+    if (kind == Kind.FEED) {
+      GroupRequest feed = new GroupRequest.Feed(head, start(parameters, headers));
+      return new Pending(kind, _ -> feed);
+    }
+    RequestFields fields = fields(parameters.getOrDefault(CONSISTENCY, ""), headers);
+    return new Pending(
+        kind,
+        body -> {
+          try {
+            return fields.toRequest(kind, head, body);
+          } catch (IllegalArgumentException e) {
+            throw new Refusal(HttpResponseStatus.BAD_REQUEST, String.valueOf(e.getMessage()));
+          }
+        });
   }
 
-  // A browser resumes with the URL that it has started with, so the header takes precedence.
-  private static long start(@Nullable String from, HttpHeaders headers) {
-    String last = header(headers, LAST_EVENT_ID);
-    if (last != null) {
-      return parse(LAST_EVENT_ID, last, text -> position(text, 1), "the id of an event");
+  private static Refusal notFound(String target) {
+    return new Refusal(
+        HttpResponseStatus.NOT_FOUND,
+        "target: %s (expected: /groups/{id} and /commands, /queries[?consistency=...], /watch or /applied[?from=...])"
+            .formatted(Failures.printable(target)));
+  }
+
+  private static Map<String, String> parameters(String target, Kind kind, @Nullable String query) {
+    Map<String, String> parameters = new HashMap<>();
+    for (String parameter : query == null ? new String[0] : query.split("&", -1)) {
+      String[] parts = parameter.split("=", 2);
+      if (parts.length < 2
+          || !PARAMETERS.getOrDefault(kind, Set.of()).contains(parts[0])
+          || parameters.put(parts[0], parts[1]) != null) {
+        throw notFound(target);
+      }
     }
-    return from == null ? 0 : parse("from", from, text -> position(text, 0), "a position from 1");
+    return parameters;
+  }
+
+  private static RequestFields fields(String consistency, HttpHeaders headers) {
+    String id = header(headers, REQUEST_ID);
+    String session = header(headers, SESSION);
+    String minIndex = header(headers, MIN_INDEX);
+    String version = header(headers, VERSION);
+    return new RequestFields(
+        version == null ? 0 : parse(VERSION, version, Integer::valueOf, "a 32-bit number"),
+        id == null ? "" : parse(REQUEST_ID, id, GroupProtocol::requestId, "percent-encoded UTF-8"),
+        session == null
+            ? null
+            : parse(SESSION, session, GroupProtocol::session, "four or five numbers"),
+        consistency,
+        minIndex == null ? 0 : parse(MIN_INDEX, minIndex, Long::valueOf, "a 64-bit number"));
+  }
+
+  // A browser resumes with the URL that it has started with, so the last id takes precedence.
+  private static long start(Map<String, String> parameters, HttpHeaders headers) {
+    String header = header(headers, LAST_EVENT_ID);
+    String last = header != null ? header : parameters.getOrDefault(LAST_EVENT_PARAMETER, "");
+    if (!last.isEmpty()) {
+      String name = header != null ? LAST_EVENT_ID : LAST_EVENT_PARAMETER;
+      return parse(name, last, text -> position(text, 1), "the id of an event");
+    }
+    String from = parameters.get(FROM);
+    return from == null ? 0 : parse(FROM, from, text -> position(text, 0), "a position from 1");
   }
 
   private static long position(String text, int offset) {

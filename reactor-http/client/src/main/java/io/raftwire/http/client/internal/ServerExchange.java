@@ -363,6 +363,7 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
     boolean wanted;
     // The principal of a watch.
     @Nullable String watcher;
+    private FeedShare.@Nullable Holder memory;
     private boolean requested = true;
     private boolean responded;
     private boolean last;
@@ -412,13 +413,14 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
         return;
       }
       kind = request.kind();
-      GroupRequest.Session session = request.session();
+      GroupRequest.Session session = RequestFields.of(request).session();
       if (session != null && !isAdmitted(session)) {
         hookOnNext(
             GroupResponse.failure(
                 Status.HOST_OVERLOADED, false, "too many sessions on one connection"));
       } else {
-        Flux<GroupResponse> served = caller.exchange(request, authorization);
+        memory = kind == Kind.FEED ? caller.newPageMemory() : null;
+        Flux<GroupResponse> served = caller.exchange(request, memory, authorization);
         watcher = kind.isStream() ? caller.principal() : null;
         served.subscribe(this);
       }
@@ -436,7 +438,8 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
 
     @Override
     protected void hookOnNext(GroupResponse next) {
-      long bytes = chargeOf(next);
+      // The gate has charged a page to the feeds' share.
+      long bytes = kind == Kind.FEED ? 0 : chargeOf(next);
       synchronized (ServerExchange.this) {
         if (forgotten) {
           return;
@@ -471,6 +474,9 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
       synchronized (ServerExchange.this) {
         charge(-responseBytes);
         responseBytes = 0;
+      }
+      if (memory != null) {
+        memory.release();
       }
       requested = false;
       requestIfWanted();

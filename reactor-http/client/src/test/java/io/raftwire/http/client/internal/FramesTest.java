@@ -7,20 +7,26 @@ import static io.raftwire.http.client.internal.ExchangeFuzzer.encode;
 import static io.raftwire.http.client.internal.ExchangeFuzzer.read;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.group.FeedEvent;
 import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupRequest.Head;
 import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupRequest.Session;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Cluster;
 import io.raftwire.group.GroupResponse.Status;
+import io.raftwire.group.QueryConsistency.Level;
 import io.raftwire.http.client.internal.ExchangeFuzzer.Body;
 import io.raftwire.http.client.internal.ExchangeFuzzer.Frame;
 import io.raftwire.http.internal.codec.Allocation;
+import io.raftwire.testkit.GroupRequests;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -33,6 +39,8 @@ import java.util.Map;
 import java.util.PrimitiveIterator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The bytes of core/docs/client-protocol.md. A change to them needs a new media type. */
 class FramesTest {
@@ -73,18 +81,8 @@ class FramesTest {
     Session session = new Session(0xa1, 5, 4, 99);
     assertBytes(
         0x0102030405060708L,
-        new GroupRequest(
-            Kind.COMMAND,
-            7,
-            text("add"),
-            "",
-            0,
-            "\u00e9",
-            session,
-            0xc1,
-            true,
-            Map.of("b3", "1"),
-            0),
+        new GroupRequest.Command(
+            new Head(7, 0xc1, true, Map.of("b3", "1")), text("add"), 0, "\u00e9", session),
         COMMAND);
   }
 
@@ -92,7 +90,7 @@ class FramesTest {
   void aQueryWithAConsistency() {
     assertBytes(
         9,
-        new GroupRequest(Kind.QUERY, -1, text("q"), "stale", 0, "", null, 0, false, Map.of(), 0),
+        new GroupRequest.Query(Head.of(-1), text("q"), 0, Level.STALE, 0),
         """
         00000023 13 0000000000000009
         00 ffffffffffffffff 0000000000000000 00000005 7374616c65 00000000 00000000 71
@@ -103,7 +101,7 @@ class FramesTest {
   void aCommandWithAPredecessor() {
     assertBytes(
         9,
-        GroupRequest.of(Kind.COMMAND, 7, text("c")).withSession(new Session(0xa1, 5, 4, 99, 3)),
+        GroupRequests.command(7, text("c")).withSession(new Session(0xa1, 5, 4, 99, 3)),
         """
         00000046 12 0000000000000009
         06 0000000000000007 0000000000000000
@@ -116,7 +114,7 @@ class FramesTest {
   void aQueryWithAMinIndex() {
     assertBytes(
         9,
-        GroupRequest.of(Kind.QUERY, 7, text("q")).withMinIndex(120),
+        new GroupRequest.Query(Head.of(7), text("q"), 0, Level.LINEARIZABLE, 120),
         """
         00000026 13 0000000000000009
         08 0000000000000007 0000000000000000 0000000000000078 00000000 00000000 00000000 71
@@ -127,7 +125,7 @@ class FramesTest {
   void aCommandWithAnApplicationVersion() {
     assertBytes(
         9,
-        new GroupRequest(Kind.COMMAND, 7, text("c"), "", 0, "", null, 0, false, Map.of(), 2),
+        new GroupRequest.Command(Head.of(7), text("c"), 2, "", null),
         """
         00000022 12 0000000000000009
         10 0000000000000007 0000000000000000 00000002 00000000 00000000 00000000 63
@@ -144,7 +142,7 @@ class FramesTest {
     GroupRequest request = Frames.readRequest(Kind.COMMAND, payload.array());
     Arrays.fill(payload.array(), (byte) 0);
 
-    assertThat(request.body()).isEqualTo(text("c"));
+    assertThat(GroupRequests.body(request)).isEqualTo(text("c"));
   }
 
   @Test
@@ -153,24 +151,46 @@ class FramesTest {
 
     assertThat(Kind.values()).hasSize(kinds.size() + 1).endsWith(Kind.FEED);
     for (int i = 0; i < kinds.size(); i++) {
-      assertBytes(
-          9,
-          GroupRequest.of(Kind.valueOf(kinds.get(i)), 0, ByteString.EMPTY),
-          "0000001d %02x 0000000000000009".formatted(16 + i) + "00".repeat(29));
+      Kind kind = Kind.valueOf(kinds.get(i));
+      ByteBuf frame = Unpooled.buffer();
+      Frames.write(frame, 9, GroupRequests.of(kind, 0, ByteString.EMPTY));
+      assertThat(frame.getByte(Integer.BYTES)).isEqualTo((byte) (16 + i));
+      assertThat(Frames.kind(16 + i)).isEqualTo(kind);
     }
     assertThat(Frames.kind(15)).isNull();
     assertThat(Frames.kind(22)).isNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "QUERY,  0,  eventual,  '', consistency",
+    "QUERY,  0,  stale-9s,  '', consistency",
+    "PING,   0,  '',        a,  body",
+    "LOCATE, 0,  '',        a,  body",
+    "CLOSE,  0,  '',        a,  body",
+    "CLOSE,  0,  '',        '', session",
+    "WATCH,  32, '',        a,  body"
+  })
+  void aFieldThatDoesNotSuitTheKindIsNamed(
+      Kind kind, byte flags, String consistency, String body, String field) {
+    ByteBuffer payload = ByteBuffer.allocate(29 + consistency.length() + body.length());
+    payload.put(flags).position(17).putInt(consistency.length());
+    payload.put(text(consistency).toByteArray()).putLong(0).put(text(body).toByteArray());
+
+    assertThatThrownBy(() -> Frames.readRequest(kind, payload.array()))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageStartingWith(field + ": ");
   }
 
   @Test
   void aFeedIsAWatchWithAFlagAndItsPagesHaveAPosition() {
     assertBytes(
         9,
-        GroupRequest.of(Kind.FEED, 0, ByteString.EMPTY).withPosition(1001),
+        new GroupRequest.Feed(Head.of(0), 1001),
         "00000025 14 0000000000000009 20" + "00".repeat(28) + "00000000000003e9");
     ByteString page =
         FeedEvent.encode(
-            List.of(new FeedEvent(2000, 3, 7, text("a")), new FeedEvent(3000, 3, 8, null)));
+            List.of(new FeedEvent(2000, 3, 7, 0, text("a")), new FeedEvent(3000, 3, 8, 0, null)));
     assertBytes(
         new GroupResponse(Status.OK, false, page, 3, 0, null, 3000),
         "00000053 01 0000000000000009 00 0a 0000000000000003 0000000000000000 0000000000000bb8"

@@ -11,6 +11,7 @@ import io.raftwire.PeerChannel;
 import io.raftwire.PeerUrls;
 import io.raftwire.group.ClientRecorder;
 import io.raftwire.group.GroupService;
+import io.raftwire.http.client.internal.FeedShare;
 import io.raftwire.http.client.internal.FloodLimiter;
 import io.raftwire.http.client.internal.Gate;
 import io.raftwire.http.client.internal.GroupHandler;
@@ -70,6 +71,7 @@ public final class HostEndpoints {
   /** Returns the handler of each endpoint, given the service for forwarded requests. */
   public Map<Endpoint, Endpoint.Handler> handlers(GroupService service) {
     long bytes = Gate.defaultBytes(config.maxMessageBytes());
+    Quota memory = new Quota(bytes);
     return Map.of(
         Endpoint.FORWARD,
         new GroupHandler(
@@ -79,7 +81,8 @@ public final class HostEndpoints {
                 (certificate, authorization) -> "",
                 new Quota(Math.max(config.maxConnections(), Gate.defaultMaxConnections())),
                 new Quota(Gate.defaultMaxWatches()),
-                new Quota(bytes),
+                memory,
+                new FeedShare(memory),
                 Gate.refusalsFor(bytes),
                 new FloodLimiter(System::nanoTime),
                 config.maxMessageBytes(),

@@ -231,6 +231,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
             .setGroup(command.getGroup())
             .setClusterId(command.getClusterId())
             .setReplicas(command.getReplicas())
+            .setSkipsIndexes(command.getSkipsIndexes())
             .setPinned(command.getHostsCount() > 0);
     (group.getPinned() ? command.getHostsList().stream().map(MemberId::of) : live(command))
         .forEach(host -> group.addVoters(requireHost(host).value()));

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.apply;
 
-import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.client.Applied;
 import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.RaftReplica;
@@ -36,12 +35,14 @@ public final class AppliedFeed<C, R extends @Nullable Object> {
 
   // With less, a single batch of the applier could overflow the queue of a healthy subscriber.
   private static final long MIN_LAG_BYTES = 1 << 20;
+  // The max number of commands that one task emits.
+  private static final int TURN = 32;
 
   /** A command, which the queues of all subscribers share. */
   private record Item<C, R extends @Nullable Object>(Applied<C, R> applied, long bytes) {}
 
   private final long maxLagBytes;
-  private final Executor results;
+  private final Executor emitter;
   private final Mono<Void> terminated;
   // A subscription removes itself under its own lock, so it is not called under that of this set.
   private final Set<Subscription> subscriptions =
@@ -55,12 +56,12 @@ public final class AppliedFeed<C, R extends @Nullable Object> {
       Effects effects,
       Supplier<LongStream> cursors,
       long maxLagBytes,
-      Executor results,
+      Executor emitter,
       Mono<Void> terminated) {
     this.effects = effects;
     this.cursors = cursors;
     this.maxLagBytes = Math.max(MIN_LAG_BYTES, maxLagBytes);
-    this.results = results;
+    this.emitter = emitter;
     this.terminated = terminated;
   }
 
@@ -111,7 +112,12 @@ public final class AppliedFeed<C, R extends @Nullable Object> {
       Item<C, R> item =
           new Item<>(
               new Applied<C, R>(
-                  call.position(), call.term(), call.time(), Optional.ofNullable(command), result),
+                  call.position(),
+                  call.term(),
+                  call.time(),
+                  call.rulesVersion(),
+                  Optional.ofNullable(command),
+                  result),
               OVERHEAD_BYTES + bytes);
       subscriptions.forEach(subscription -> actions.add(() -> subscription.add(item)));
     }
@@ -119,8 +125,12 @@ public final class AppliedFeed<C, R extends @Nullable Object> {
 
   /** Fails the subscribers, since a snapshot replaces the commands from a position on. */
   void skip(long position) {
-    CompactedException gone = FeedPages.gone(position, "this member has received a snapshot");
-    List.copyOf(subscriptions).forEach(subscription -> subscription.finish(gone));
+    fail(FeedPages.gone(position, "this member has received a snapshot"));
+  }
+
+  /** Fails the present subscribers, after their queued commands. */
+  void fail(Throwable cause) {
+    List.copyOf(subscriptions).forEach(subscription -> subscription.finish(cause));
   }
 
   /** A queue and the task that empties it. At most one task exists, so the signals are serial. */
@@ -183,7 +193,7 @@ public final class AppliedFeed<C, R extends @Nullable Object> {
     private synchronized void schedule() {
       if (!scheduled && (queue.isEmpty() ? finished : hasDemand())) {
         scheduled = true;
-        results.execute(this::emit);
+        emitter.execute(this::emit);
       }
     }
 
@@ -194,7 +204,7 @@ public final class AppliedFeed<C, R extends @Nullable Object> {
     private void emit() {
       Item<C, R> item;
       // Later commands wait for the next task, so that a busy subscriber takes turns with others.
-      for (int count = size(); count > 0 && (item = poll()) != null; count--) {
+      for (int count = Math.min(TURN, size()); count > 0 && (item = poll()) != null; count--) {
         sink.next(item.applied());
       }
       if (!endTurn()) {

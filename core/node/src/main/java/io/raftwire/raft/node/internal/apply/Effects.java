@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a reader of the log needs besides the entries. The log does not show which commands were
- * duplicates or were rejected, which deadlines were still due, or the time of most entries.
- * Thread-safe.
+ * duplicates or were rejected, which deadlines were still due, or the time and the rules of most
+ * entries. Thread-safe.
  *
  * <p>Each command and each other entry has a <em>count</em>: its entry's index, plus the commands
  * since this member's start that have preceded another one in their entry. One bit per count is set
@@ -41,8 +41,8 @@ final class Effects {
   // While snapshots fail, the bits and the anchors would otherwise fill the heap.
   private static final int MAX_COUNTS = 1 << 25;
 
-  /** The count and the time at the start of an entry, and the last effect before that entry. */
-  private record Anchor(long count, long millis, long lastEffect) {}
+  /** What holds at the start of an entry, and the last effect before that entry. */
+  private record Anchor(long count, long millis, int rulesVersion, long lastEffect) {}
 
   // Guarded by this. There is an anchor at or before each entry that has taken effect.
   private final NavigableMap<Long, Anchor> anchors = new TreeMap<>();
@@ -56,10 +56,13 @@ final class Effects {
   // known, they are upper bounds. A reader can start at any position after the second.
   private long lastEffect;
   private long gone;
+  // The position after which this cluster's log begins, or 0 if it has taken over another's state.
+  private long origin;
 
   // Accessed on the apply thread: what the next count and that of its entry add to the index.
   private long shared;
   private long sharedBeforeEntry;
+  private int rulesVersion;
 
   /**
    * Notes that the applier has passed a position, and returns by how much counts exceed indexes.
@@ -71,6 +74,11 @@ final class Effects {
       shared++;
     }
     return shared;
+  }
+
+  /** Notes the rules that are in force from now on. */
+  void setRulesVersion(int version) {
+    rulesVersion = version;
   }
 
   /** Lets the counts equal the indexes again, as at a start. No anchor may have an older count. */
@@ -105,7 +113,8 @@ final class Effects {
       lastAnchorCount = index + sharedBeforeEntry;
       firstCount = anchors.isEmpty() ? lastAnchorCount : firstCount;
       bytesSinceAnchor = 0;
-      anchors.put(index, new Anchor(lastAnchorCount, time.toEpochMilli(), lastEffect));
+      anchors.put(
+          index, new Anchor(lastAnchorCount, time.toEpochMilli(), rulesVersion, lastEffect));
     }
   }
 
@@ -117,6 +126,7 @@ final class Effects {
             .setIndex(index)
             .setFirstIndex(firstIndex)
             .setGone(gone)
+            .setOrigin(origin)
             .setLastEffect(lastEffect)
             .setEffective(ByteString.copyFrom(effective.toByteArray()));
     anchors.forEach(
@@ -126,6 +136,7 @@ final class Effects {
                 .setIndex(at)
                 .setCount(anchor.count - shared)
                 .setMillis(anchor.millis)
+                .setRulesVersion(anchor.rulesVersion)
                 .setLastEffect(anchor.lastEffect));
     return stored.build();
   }
@@ -133,21 +144,31 @@ final class Effects {
   /** Replaces everything with what the snapshot at an index has stored, from an entry on. */
   synchronized void load(long index, EffectsRecord stored, long fromIndex) {
     startAfter(Positions.of(index));
+    origin = 0;
     // An earlier release has stored nothing. After a restore or a force, it is another cluster's.
     if (stored.getIndex() != index) {
       return;
     }
     firstIndex = stored.getFirstIndex();
     gone = stored.getGone();
+    origin = stored.getOrigin();
     lastEffect = stored.getLastEffect();
     effective = BitSet.valueOf(stored.getEffective().asReadOnlyByteBuffer());
     for (EffectsRecord.Anchor each : stored.getAnchorsList()) {
       lastAnchorCount = each.getCount() + shared;
       firstCount = anchors.isEmpty() ? lastAnchorCount : firstCount;
       anchors.put(
-          each.getIndex(), new Anchor(lastAnchorCount, each.getMillis(), each.getLastEffect()));
+          each.getIndex(),
+          new Anchor(
+              lastAnchorCount, each.getMillis(), each.getRulesVersion(), each.getLastEffect()));
     }
     forgetBefore(fromIndex);
+  }
+
+  /** Notes that the cluster's log begins after a position. Lower ones are another cluster's. */
+  synchronized void beginAfter(long position) {
+    startAfter(position);
+    origin = position;
   }
 
   /** Forgets everything up to a position. A store may have only a part of an entry. */
@@ -180,7 +201,17 @@ final class Effects {
 
   /** Returns whether a reader from a position would miss an effect. */
   synchronized boolean isGone(long position) {
-    return position <= gone;
+    return resolve(position) <= gone;
+  }
+
+  /** Returns the entry that a reader from a position needs first. */
+  synchronized long entryOf(long position) {
+    return Positions.entryIndex(resolve(position));
+  }
+
+  // Position 1 stands for the start in every cluster.
+  private long resolve(long position) {
+    return position == 1 ? origin + 1 : position;
   }
 
   /** Returns the first entry that a reader of all effects since a time needs, if there is one. */
@@ -218,6 +249,7 @@ final class Effects {
     // It is negative until the first anchor.
     private long count = Long.MIN_VALUE;
     private long millis;
+    private int rules;
     private long next;
 
     Reader(boolean hasTime, Function<Entry, List<SessionCommand>> split) {
@@ -228,7 +260,8 @@ final class Effects {
     /** Returns the index of the next entry to read for a position that is applied. */
     long next(long position) {
       synchronized (Effects.this) {
-        if (next < firstIndex) {
+        // The caller may have dropped the last page.
+        if (next < firstIndex || next > entryOf(position)) {
           next = Math.max(firstIndex, anchorOf(Positions.entryIndex(position)));
           count = Long.MIN_VALUE;
         }
@@ -236,20 +269,23 @@ final class Effects {
       }
     }
 
-    /** Returns what has taken effect of the next entries, or null if the position is gone. */
+    /**
+     * Returns what has taken effect of as many of the next entries as fit into a page, or null if
+     * the position is gone.
+     */
     @Nullable List<FeedEvent> read(List<Entry> entries, long position) {
       // The applier must not wait for the decoding.
-      List<List<Optional<ByteString>>> contents = entries.stream().map(this::contents).toList();
+      List<List<Optional<SessionCommand>>> contents = firstPage(entries);
       List<FeedEvent> events = new ArrayList<>();
       synchronized (Effects.this) {
         if (isGone(position)) {
           return null;
         }
-        for (int i = 0; i < entries.size(); i++) {
+        for (int i = 0; i < contents.size(); i++) {
           read(entries.get(i), contents.get(i), events);
         }
       }
-      next += entries.size();
+      next += contents.size();
       events.removeIf(event -> event.position() < position);
       return events;
     }
@@ -259,29 +295,51 @@ final class Effects {
       return Positions.of(next - 1);
     }
 
-    private List<Optional<ByteString>> contents(Entry entry) {
+    // The event of a small command is several times its size in the log.
+    private List<List<Optional<SessionCommand>>> firstPage(List<Entry> entries) {
+      List<List<Optional<SessionCommand>>> page = new ArrayList<>();
+      long bytes = 0;
+      for (Entry entry : entries) {
+        List<Optional<SessionCommand>> commands = contents(entry);
+        for (Optional<SessionCommand> command : commands) {
+          bytes += FeedEvent.HEAD_BYTES + (command.isEmpty() ? 0 : command.get().command().size());
+        }
+        if (bytes > FeedEvent.PAGE_BYTES && !page.isEmpty()) {
+          break;
+        }
+        page.add(commands);
+      }
+      return page;
+    }
+
+    private List<Optional<SessionCommand>> contents(Entry entry) {
       return entry.getType() != EntryType.EntryNormal
               || entry.getData().isEmpty()
               || (hasTime && Timestamps.isAlone(entry.getData()))
           ? List.of(Optional.empty())
-          : split.apply(entry).stream().map(each -> Optional.of(each.command())).toList();
+          : split.apply(entry).stream().map(Optional::of).toList();
     }
 
-    private void read(Entry entry, List<Optional<ByteString>> commands, List<FeedEvent> events) {
+    private void read(
+        Entry entry, List<Optional<SessionCommand>> commands, List<FeedEvent> events) {
       Anchor anchor = anchors.get(entry.getIndex());
       if (anchor != null) {
         count = anchor.count;
         millis = anchor.millis;
+        rules = anchor.rulesVersion;
       }
       if (hasTime && entry.getType() == EntryType.EntryNormal) {
         long own = Timestamps.read(entry.getData());
         millis = Timestamps.isReset(entry.getData()) ? own : Math.max(millis, own);
       }
       long position = Positions.of(entry.getIndex()) - commands.size();
-      for (Optional<ByteString> command : commands) {
+      for (Optional<SessionCommand> command : commands) {
         position++;
-        if (count >= firstCount && effective.get(Math.toIntExact(count - firstCount))) {
-          events.add(new FeedEvent(position, entry.getTerm(), millis, command.orElse(null)));
+        if (command.isPresent() && command.get().isOfLeader()) {
+          rules = Math.max(rules, command.get().leaderEntry().getRulesVersion());
+        } else if (count >= firstCount && effective.get(Math.toIntExact(count - firstCount))) {
+          ByteString data = command.map(SessionCommand::command).orElse(null);
+          events.add(new FeedEvent(position, entry.getTerm(), millis, rules, data));
         }
         count++;
       }

@@ -4,6 +4,7 @@ package io.raftwire.raft.node.internal.apply;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.group.FeedEvent;
+import io.raftwire.group.PageMemory;
 import io.raftwire.internal.SerialTasks;
 import io.raftwire.internal.Wakeups;
 import io.raftwire.raft.CompactedException;
@@ -36,12 +37,10 @@ import reactor.core.publisher.FluxSink;
  */
 public final class FeedPages {
 
-  private static final int PAGE_BYTES = 256 << 10;
-
   /**
    * What has taken effect since the previous page.
    *
-   * @param events encoded as {@link FeedEvent} describes; empty only in a feed's first page
+   * @param events encoded as {@link FeedEvent} describes; empty in a feed's first page
    * @param position the next page has the events after this one
    */
   public record Page(ByteString events, long position) {}
@@ -96,7 +95,13 @@ public final class FeedPages {
   void stage(StateMachine.Context call, @Nullable ByteString command) {
     effects.mark(call.position(), call.time(), command == null ? 0 : command.size());
     if (staged != null) {
-      staged.add(new FeedEvent(call.position(), call.term(), call.time().toEpochMilli(), command));
+      staged.add(
+          new FeedEvent(
+              call.position(),
+              call.term(),
+              call.time().toEpochMilli(),
+              call.rulesVersion(),
+              command));
     }
   }
 
@@ -132,17 +137,25 @@ public final class FeedPages {
   // ---- from any thread
 
   /**
-   * Returns the pages from a position on. The first one does not wait for a command. They are
-   * signalled on any thread, so a subscriber must not run the application's code.
+   * Returns the pages from a position on. The first one is empty, so a caller's timeout never
+   * covers a transfer. They are signalled on any thread, so a subscriber must not run the
+   * application's code. Each one waits for the subscriber's {@link PageMemory}.
+   *
+   * @param waits whether a later page waits for a command, or else may be empty too
    */
-  public Flux<Page> from(long position) {
-    return Flux.create(sink -> new Cursor(position, sink).start());
+  public Flux<Page> from(long position, boolean waits) {
+    return Flux.create(sink -> new Cursor(position, waits, sink).start());
+  }
+
+  /** Returns whether this replica lacks the commands from a position on. */
+  public boolean lacks(long position) {
+    return effects.isGone(position);
   }
 
   /** Returns the entry that each feed needs next. */
   synchronized LongStream nextEntries() {
     return LongStream.of(
-        cursors.stream().mapToLong(cursor -> Positions.entryIndex(cursor.position)).toArray());
+        cursors.stream().mapToLong(cursor -> effects.entryOf(cursor.position)).toArray());
   }
 
   /** Fails the present feeds, and all later ones. */
@@ -172,6 +185,12 @@ public final class FeedPages {
     onFailure.accept(cause);
   }
 
+  /** Returns the failure of a feed whose position precedes a member's history. */
+  public static CompactedException gone(long position) {
+    return gone(
+        position, "it was compacted, or is from another cluster, as after a restore or a force");
+  }
+
   /** Returns the failure of a feed that cannot continue at a position. */
   public static CompactedException gone(long position, String cause) {
     String remedy = "get the state from readWithPosition, and continue after its position";
@@ -184,15 +203,18 @@ public final class FeedPages {
   /** One feed. While it is busy, one thread at a time works on its next page, or it waits. */
   private final class Cursor {
     private final FluxSink<Page> sink;
+    private final boolean waits;
+    private final PageMemory memory;
     private final Source source = Objects.requireNonNull(opened).source;
     private final RecentEvents recent = Objects.requireNonNull(opened).recent;
     private final AtomicBoolean busy = new AtomicBoolean();
     private volatile long position;
     // Null unless the last page was from the log.
     private Effects.@Nullable Reader reader;
-    private boolean responded;
 
-    Cursor(long position, FluxSink<Page> sink) {
+    Cursor(long position, boolean waits, FluxSink<Page> sink) {
+      this.waits = waits;
+      this.memory = PageMemory.of(sink.contextView());
       this.position = position;
       this.sink = sink;
     }
@@ -207,8 +229,9 @@ public final class FeedPages {
       if (refusal != null) {
         sink.error(refusal);
       } else if (effects.isGone(position)) {
-        failAsGone();
+        sink.error(gone(position));
       } else {
+        sink.next(new Page(ByteString.EMPTY, position - 1));
         sink.onRequest(count -> resume());
       }
     }
@@ -243,18 +266,19 @@ public final class FeedPages {
         inLog = !recent.covers(position) && Positions.entryIndex(position) <= lastIndex;
         if (recent.covers(position)) {
           reader = null;
-          chunks = recent.from(position, PAGE_BYTES);
+          chunks = recent.from(position, FeedEvent.PAGE_BYTES);
           position = chunks.isEmpty() ? Math.max(position, end + 1) : position;
         }
-        if (responded && !inLog && chunks.isEmpty()) {
+        if (waits && !inLog && chunks.isEmpty()) {
+          memory.release();
           waiting.add(this);
           return;
         }
       }
-      if (inLog) {
-        reads.add(() -> read(lastIndex));
-      } else {
+      if (!inLog) {
         emit(join(chunks));
+      } else if (memory.reserve(FeedEvent.PAGE_BYTES, this::advance)) {
+        reads.add(() -> read(lastIndex));
       }
     }
 
@@ -281,14 +305,16 @@ public final class FeedPages {
       List<FeedEvent> events;
       try {
         List<Entry> entries =
-            first > lastIndex ? List.of() : source.log.entries(first, lastIndex + 1, PAGE_BYTES);
+            first > lastIndex
+                ? List.of()
+                : source.log.entries(first, lastIndex + 1, FeedEvent.PAGE_BYTES);
         events = own.read(entries, position);
       } catch (CompactedException e) {
         // A compaction since the last check may have taken only entries without effect.
         events = own.next(position) > first ? own.read(List.of(), position) : null;
       }
       if (events == null) {
-        failAsGone();
+        sink.error(gone(position));
       } else if (events.isEmpty()) {
         position = Math.max(position, own.lastPosition() + 1);
         advance();
@@ -298,15 +324,14 @@ public final class FeedPages {
     }
 
     private void emit(Page page) {
-      responded = true;
+      // A page that has to wait is dropped, since no budget would cover it meanwhile.
+      if (!memory.reserve(page.events.size(), this::advance)) {
+        return;
+      }
       position = page.position + 1;
       sink.next(page);
       busy.set(false);
       resume();
-    }
-
-    private void failAsGone() {
-      sink.error(gone(position, "it was compacted, or is from before a restore or a force"));
     }
   }
 }

@@ -31,21 +31,25 @@ public record Items(
   }
 
   /** Adds an entry's items, given the members after it, and returns the number of its commands. */
-  public int add(Entry entry, Members members, List<Applier.Item> items) {
+  public int add(Entry entry, Members members, List<Item> items) {
     if (entry.getType() != EntryType.EntryNormal || entry.getData().isEmpty()) {
-      items.add(new Applier.RaftEntry(entry, members, () -> {}));
+      items.add(new Item.RaftEntry(entry, members, () -> {}));
       return 0;
     } else if (hasTime && Timestamps.isAlone(entry.getData())) {
-      items.add(new Applier.Deadline(entry));
+      items.add(new Item.Deadline(entry));
       return 0;
     }
     List<SessionCommand> commands = split.apply(entry);
+    if (commands.getFirst().isOfLeader()) {
+      items.add(new Item.OfLeader(entry, commands.getFirst().leaderEntry()));
+      return 0;
+    }
     long timestamp = hasTime ? Timestamps.read(entry.getData()) : 0;
     long position = Positions.of(entry.getIndex()) - commands.size();
     int bytes = entry.getData().size() / commands.size();
     for (SessionCommand command : commands) {
       LocalCommand proposal = local.committed(command, bytes);
-      items.add(new Applier.Command(entry, ++position, timestamp, command, proposal));
+      items.add(new Item.Command(entry, ++position, timestamp, command, proposal));
     }
     return commands.size();
   }

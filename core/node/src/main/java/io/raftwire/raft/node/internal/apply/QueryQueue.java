@@ -49,6 +49,13 @@ final class QueryQueue {
     queue.clear();
   }
 
+  /** Fails the queries that are waiting. */
+  void fail(Throwable cause) {
+    for (Request<?> next; (next = poll()) != null; ) {
+      next.fail(cause);
+    }
+  }
+
   boolean isEmpty() {
     return size() == 0;
   }

@@ -91,6 +91,15 @@ public final class SupervisedEnvironment implements Environment, IsolatedSubscri
   }
 
   /**
+   * Returns the scheduler of a worker's watches and feeds. It is like that of the results, which
+   * therefore never wait for a slow subscriber of a stream.
+   */
+  public Scheduler subscriptions(int worker) {
+    return results.computeIfAbsent(
+        MAX_RESULTS_QUEUES + worker % MAX_RESULTS_QUEUES, ResultsQueue::new);
+  }
+
+  /**
    * Returns a pool whose threads are the workers of this kind. A task's error terminates the owner.
    */
   public ElasticPool newPool(Pool pool, ElasticPool.Limits limits) {
@@ -160,7 +169,8 @@ public final class SupervisedEnvironment implements Environment, IsolatedSubscri
 
     ResultsQueue(int queue) {
       threads =
-          newSubscriberPool(thread -> thread * MAX_RESULTS_QUEUES + queue, ElasticPool.SUBSCRIBERS);
+          newSubscriberPool(
+              thread -> thread * 2 * MAX_RESULTS_QUEUES + queue, ElasticPool.SUBSCRIBERS);
     }
 
     @Override
@@ -172,6 +182,11 @@ public final class SupervisedEnvironment implements Environment, IsolatedSubscri
     @Override
     public Disposable schedule(Runnable task, long delay, TimeUnit unit) {
       return thread(Pool.TIMER, 0).schedule(() -> threads.execute(task), delay, unit);
+    }
+
+    @Override
+    public long now(TimeUnit unit) {
+      return thread(Pool.TIMER, 0).now(unit);
     }
 
     @Override

@@ -92,6 +92,7 @@ public record ManagedReplica(
                   .setCommitIndex(status.commitIndex())
                   .setAppliedIndex(status.appliedIndex())
                   .setMembers(NativeMemberFormat.toRecord(status.members()))
+                  .setComparison(ComparisonRecords.toRecord(status.comparison()))
                   .setView(view)
                   .addAllEndedPeers(control.endedPeers())
                   .setInitialMembersRemoved(initialMembers.areRemovedFrom(status.members()))

@@ -9,6 +9,7 @@ import com.google.protobuf.Parser;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
+import io.raftwire.internal.Digests;
 import io.raftwire.internal.IsolatedSubscriber;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.ClusterStatus;
@@ -29,7 +30,6 @@ import io.raftwire.raft.node.internal.proto.Operation;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.runtime.Arguments;
 import io.raftwire.raft.node.internal.runtime.NodeContext;
-import io.raftwire.raft.node.internal.session.Digests;
 import io.raftwire.raft.node.internal.session.Outcome;
 import io.raftwire.raft.node.internal.startup.LocalIdentity;
 import io.raftwire.raft.node.spi.Environment;
@@ -176,7 +176,8 @@ public final class MembershipService implements Membership {
       case CLUSTER_STATUS ->
           raft.view().map(view -> ControlResponse.newBuilder().setClusterView(view).build());
       case HELLO -> Mono.just(ControlResponse.getDefaultInstance());
-      case REQUEST_NOT_SET ->
+      // The FeedRelay of a single node has taken its requests for pages.
+      case PAGE, REQUEST_NOT_SET ->
           Mono.just(
               rejection(
                   "an unknown control request (expected: one that member "
@@ -188,6 +189,7 @@ public final class MembershipService implements Membership {
   // What the catalog decides reaches a group only through runAsLeader.
   private boolean accepts(Operation.Kind kind) {
     return kind == Operation.Kind.RESET_TIME
+        || kind == Operation.Kind.ACCEPT_STATE
         || (discovery != null && kind != Operation.Kind.PLACE && kind != Operation.Kind.SET_VOTERS);
   }
 
@@ -336,6 +338,11 @@ public final class MembershipService implements Membership {
   /** Has the leader set the replicated time back, if it is ahead. */
   public Mono<Void> resetTime() {
     return run(Operation.newBuilder().setKind(Operation.Kind.RESET_TIME).build());
+  }
+
+  /** Has the leader make this member's state the agreed one. */
+  public Mono<Void> acceptState() {
+    return Mono.defer(() -> run(operation(Operation.Kind.ACCEPT_STATE, member(node.id()))));
   }
 
   private static MemberRecord.Builder member(MemberId id) {

@@ -61,6 +61,8 @@ record Decision(
     STOPPING(0, Double.POSITIVE_INFINITY),
     /** Its disk, its state machine or its replication makes no progress. */
     STALLED(0, 2),
+    /** Its state differs. It stays without a successor, since a remedy needs a leader. */
+    STATE_DIFFERS(0, Double.POSITIVE_INFINITY),
     /** It has priority 0, and was elected only to pass on its log. */
     PRIORITY_ZERO(0, 2),
     /** It is being removed. */
@@ -153,8 +155,9 @@ record Decision(
    * @param members those of the configuration, with {@code self} if it belongs to it
    * @param outgoing the former voters of a joint configuration, or none
    * @param leader the member that Raft names as the leader, if it is in the configuration
-   * @param progress {@code NO_LEADER} without contact to a leader that has a quorum, {@code
-   *     LAGGING} if this member does not keep up with it, and otherwise {@code READY}
+   * @param progress {@code STATE_DIFFERS} if that holds, {@code NO_LEADER} without contact to a
+   *     leader that has a quorum, {@code LAGGING} if this member does not keep up with it, and
+   *     otherwise {@code READY}
    * @param membership {@code READY} if this member has the role that it is meant to have
    * @param lastResort whether this member must lead despite priority 0 or a lack of disk space
    * @param slowWriteNanos how long a write may take at the disk's recent speed
@@ -287,6 +290,8 @@ record Decision(
       return Cause.STOPPING;
     } else if (self.stalled) {
       return Cause.STALLED;
+    } else if (facts.progress == Condition.STATE_DIFFERS) {
+      return Cause.STATE_DIFFERS;
     } else if (self.priority == 0 && hasAlternative(facts)) {
       return Cause.PRIORITY_ZERO;
     } else if (!facts.request.leaving.isEmpty()) {
@@ -332,7 +337,8 @@ record Decision(
     boolean serves = cause == Cause.REACH || cause == Cause.SLOW || cause.isOptional();
     // A leader with a backlog runs no deadline and no change of members. That is better only than a
     // member without any leader.
-    boolean acceptsBacklog = !serves || cause == Cause.REACH;
+    // A member that differs reports a backlog too, and would pass the leadership on.
+    boolean acceptsBacklog = (!serves && cause != Cause.STATE_DIFFERS) || cause == Cause.REACH;
     return facts.others().stream()
         .filter(member -> member.mayLead() && member.inContact)
         .filter(member -> (member.caughtUp || !serves) && (!member.lagging || acceptsBacklog))
@@ -394,7 +400,7 @@ record Decision(
     }
     // Without a report, the other member may be dead, and then the group would have no leader.
     return facts.lastResort
-        || facts.canServe(self)
+        || (facts.canServe(self) && facts.progress != Condition.STATE_DIFFERS)
         || facts.others().stream()
             .filter(member -> member.mayLead() && member.report.getElectionNanos() > 0)
             .noneMatch(facts::canServe);
@@ -440,8 +446,8 @@ record Decision(
 
   private static Condition condition(Facts facts, boolean leaderRefuses) {
     Replica self = facts.self;
-    if (facts.progress == Condition.NO_LEADER) {
-      return Condition.NO_LEADER;
+    if (facts.progress == Condition.STATE_DIFFERS || facts.progress == Condition.NO_LEADER) {
+      return facts.progress;
     } else if (facts.leads()
         ? !facts.isQuorum(member -> !self.losesCommands(member))
         : facts.leader != null && self.losesCommands(facts.leader)) {

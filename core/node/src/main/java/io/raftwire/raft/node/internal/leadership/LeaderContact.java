@@ -51,7 +51,7 @@ public final class LeaderContact {
   private long ledTerm;
   private long commitAtElection;
   // What each follower has stated in its last response to a heartbeat.
-  private final Map<Long, HeartbeatExtension> responses = new HashMap<>();
+  private final Map<Long, HeartbeatExtension> responses = HashMap.newHashMap(2);
 
   private boolean asleep;
   private long sleptInTerm = -1;
@@ -177,6 +177,11 @@ public final class LeaderContact {
   /** Returns whether this member kept up with a leader at the last {@link #update}. */
   public boolean isCaughtUp() {
     return caughtUp;
+  }
+
+  /** Returns whether a follower has responded to a heartbeat of this leader. */
+  public boolean hasResponded(MemberId follower) {
+    return responses.containsKey(follower.value());
   }
 
   /** Returns whether a follower of this leader has reported that it does not keep up. */

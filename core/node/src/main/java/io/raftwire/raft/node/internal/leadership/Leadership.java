@@ -26,6 +26,7 @@ import io.raftwire.raft.node.spi.NodeRecorder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,6 +56,7 @@ public final class Leadership implements Succession {
   private final Peers peers;
   private final Health health;
   private final LeaderContact contact;
+  private final Supplier<Condition> stateCheck;
   private final List<Transfer> transfers = new ArrayList<>(0);
 
   private Decision decision =
@@ -74,6 +76,7 @@ public final class Leadership implements Succession {
   private @Nullable Runnable onResigned;
   private boolean stopping;
   private boolean stalled;
+  private boolean reportsStall;
   private boolean yielded;
 
   /** Creates the leadership, given whether the log records the priorities of all members. */
@@ -86,7 +89,8 @@ public final class Leadership implements Succession {
       RaftState state,
       Peers peers,
       Health health,
-      LeaderContact contact) {
+      LeaderContact contact,
+      Supplier<Condition> stateCheck) {
     this.node = node;
     this.knowsPriorities = knowsPriorities;
     this.monitor = monitor;
@@ -96,6 +100,7 @@ public final class Leadership implements Succession {
     this.peers = peers;
     this.health = health;
     this.contact = contact;
+    this.stateCheck = stateCheck;
   }
 
   // ---- the last decision
@@ -128,14 +133,24 @@ public final class Leadership implements Succession {
       blockingTicks = -1;
     }
     leaderlessTicks = awaitsElection() ? leaderlessTicks + 1 : 0;
-    if (stalled != (health.stall() != Health.Stall.NONE)) {
-      stalled = !stalled;
-      groups.setStalled(node.group(), stalled);
-    }
+    stalled = health.stall() != Health.Stall.NONE;
+    reportStall();
     if (!isCurrent() || progress() != Condition.READY) {
       decide();
     }
     previousCommit = state.commitIndex;
+  }
+
+  // The others need not know why this replica cannot lead.
+  private void reportStall() {
+    if (reportsStall != (stalled || differs())) {
+      reportsStall = !reportsStall;
+      groups.setStalled(node.group(), reportsStall);
+    }
+  }
+
+  private boolean differs() {
+    return stateCheck.get() == Condition.STATE_DIFFERS;
   }
 
   private boolean isCurrent() {
@@ -143,7 +158,7 @@ public final class Leadership implements Succession {
   }
 
   private boolean awaitsElection() {
-    return node.priority() == 0
+    return (node.priority() == 0 || differs())
         && !contact.hasLeader()
         && peers.members().all().values().stream()
             .filter(one -> !one.id().equals(node.id()) && monitor.report(one.id()) != null)
@@ -165,6 +180,7 @@ public final class Leadership implements Succession {
   }
 
   private void decide(Decision.Request request) {
+    reportStall();
     long revision = monitor.revision();
     Facts facts = facts(request);
     decision = Decision.of(facts, history);
@@ -232,7 +248,11 @@ public final class Leadership implements Succession {
     boolean hasLeader = contact.hasLeader();
     contact.update(hasLeader);
     boolean hungLeader = state.isLeader() && monitor.own().getHung();
-    return Decision.progress(hasLeader, contact.isCaughtUp(), health.isApplyDelayed(), hungLeader);
+    Condition checked = stateCheck.get();
+    boolean caughtUp = contact.isCaughtUp() && checked == Condition.READY;
+    return checked == Condition.STATE_DIFFERS
+        ? checked
+        : Decision.progress(hasLeader, caughtUp, health.isApplyDelayed(), hungLeader);
   }
 
   // This member's own facts are newer than its report.
@@ -270,7 +290,7 @@ public final class Leadership implements Succession {
         // A leader that stops has no time to find out that a member has stopped just before.
         contact.isInContact(id) && (!stopping || peers.isConnected(id)),
         state.raft.match(id.value()) >= previousCommit,
-        contact.isLagging(id));
+        contact.isLagging(id) || (differs() && !contact.hasResponded(id)));
   }
 
   private boolean hasAlternative() {

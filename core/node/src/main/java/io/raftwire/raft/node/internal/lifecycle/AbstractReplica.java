@@ -4,8 +4,8 @@ package io.raftwire.raft.node.internal.lifecycle;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
-import io.raftwire.group.FeedEvent;
 import io.raftwire.internal.IsolatedSubscriber;
+import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.client.Applied;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.CommandTooLargeException;
@@ -27,7 +27,6 @@ import io.raftwire.raft.node.internal.read.Freshness;
 import io.raftwire.raft.node.internal.runtime.Arguments;
 import io.raftwire.raft.node.internal.runtime.NodeContext;
 import io.raftwire.raft.node.internal.session.SessionCommand.Caller;
-import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.LogAccess;
 import io.raftwire.raft.node.spi.RequestTracer;
 import java.time.Duration;
@@ -39,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 
 /** The public API: validates requests on the caller's thread and passes them to the Raft thread. */
 public abstract class AbstractReplica<C, R extends @Nullable Object, S extends StateMachine<C, R>>
@@ -226,7 +226,7 @@ public abstract class AbstractReplica<C, R extends @Nullable Object, S extends S
     Objects.requireNonNull(query, "query");
     return IsolatedSubscriber.protect(
         this.<T>watchDirectly(query)
-            .publishOn(node.scheduler(Environment.Pool.RESULTS), 1)
+            .publishOn(subscriptions(), 1)
             .onBackpressureLatest()
             .distinctUntilChanged(),
         node.settings().environment());
@@ -260,28 +260,43 @@ public abstract class AbstractReplica<C, R extends @Nullable Object, S extends S
   @Override
   public Flux<Applied<C, R>> applied() {
     return IsolatedSubscriber.protect(
-        lifecycle.applier.feed().live(), node.settings().environment());
+        unlessDiffers().thenMany(lifecycle.applier.feed().live()), node.settings().environment());
   }
 
   @Override
   public Flux<Applied<C, @Nullable Void>> applied(long fromPosition) {
     Feeds.checkStart(fromPosition);
     return IsolatedSubscriber.protect(
-        pages(fromPosition)
-            .publishOn(node.scheduler(Environment.Pool.RESULTS), 1)
-            .map(page -> Flux.fromIterable(FeedEvent.decode(page.events())))
-            // As a signal, a failure would overtake the rest of the page before it.
-            .onErrorResume(failure -> Mono.just(Flux.error(failure)))
-            .concatMap(events -> events, 0)
-            .map(event -> Feeds.decode(event, commands))
+        Feeds.events(
+                pages(fromPosition, true).map(FeedPages.Page::events), commands, subscriptions())
+            .onErrorResume(CompactedException.class, this::continueElsewhere)
             // The subscriber's onErrorContinue would leave gaps in the feed.
             .onErrorStop(),
         node.settings().environment());
   }
 
-  /** Returns a feed's pages from a position, or from the next command if that is 0. */
-  public final Flux<FeedPages.Page> pages(long position) {
-    return Mono.defer(() -> startOfFeed(position)).flatMapMany(lifecycle.applier.pages()::from);
+  private Scheduler subscriptions() {
+    return node.settings().subscriptions(node.group());
+  }
+
+  /** Returns the rest of a feed whose next position this member lacks. */
+  protected Flux<Applied<C, @Nullable Void>> continueElsewhere(CompactedException lack) {
+    return Flux.error(lack);
+  }
+
+  /**
+   * Returns a feed's pages from a position, or from the next command if that is 0.
+   *
+   * @param waits whether a page waits for a command, or else may be empty
+   */
+  public final Flux<FeedPages.Page> pages(long position, boolean waits) {
+    return unlessDiffers()
+        .then(Mono.defer(() -> startOfFeed(position)))
+        .flatMapMany(start -> lifecycle.applier.pages().from(start, waits));
+  }
+
+  private Mono<Void> unlessDiffers() {
+    return Mono.fromSupplier(() -> lifecycle.applier.check().refusal(false)).flatMap(Mono::error);
   }
 
   private Mono<Long> startOfFeed(long position) {

@@ -4,6 +4,8 @@ package io.raftwire.raft.node.internal.lifecycle;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.internal.IsolatedSubscriber;
+import io.raftwire.raft.CompactedException;
+import io.raftwire.raft.client.Applied;
 import io.raftwire.raft.client.InvalidRequestIdException;
 import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.RequestException;
@@ -70,6 +72,13 @@ public final class DefaultRaftNode<C, R extends @Nullable Object, S extends Stat
         node.settings().environment());
   }
 
+  // A foreign cluster's members serve no feeds to each other.
+  @Override
+  protected Flux<Applied<C, @Nullable Void>> continueElsewhere(CompactedException lack) {
+    node.probe("FEED_CONTINUES_ELSEWHERE", true);
+    return spec.clusterMode().isNative() ? handle.get().applied(lack.position()) : Flux.error(lack);
+  }
+
   // A handle only knows that no replica serves it.
   private RequestException withCause(RequestException failure) {
     if (failure.reason() != RequestException.Reason.NOT_RUNNING || lifecycle.raft.isOpen()) {
@@ -113,6 +122,11 @@ public final class DefaultRaftNode<C, R extends @Nullable Object, S extends Stat
   @Override
   public Mono<Void> resetTime() {
     return lifecycle.control.resetTime();
+  }
+
+  @Override
+  public Mono<Void> acceptState() {
+    return lifecycle.control.acceptState();
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.apply.FeedPages;
+import io.raftwire.raft.node.internal.apply.UserCode;
 import io.raftwire.raft.node.internal.concurrent.Blocking;
 import io.raftwire.raft.node.internal.concurrent.StopSignals;
 import io.raftwire.raft.node.internal.concurrent.SupervisedEnvironment;
@@ -37,6 +38,7 @@ import io.raftwire.raft.node.internal.session.SessionBudget;
 import io.raftwire.raft.node.internal.startup.Bootstrap;
 import io.raftwire.raft.node.internal.startup.IndexJump;
 import io.raftwire.raft.node.internal.startup.LocalIdentity;
+import io.raftwire.raft.node.internal.startup.LogStart;
 import io.raftwire.raft.node.internal.startup.Recovery;
 import io.raftwire.raft.node.internal.startup.Restore;
 import io.raftwire.raft.node.spi.Environment;
@@ -119,12 +121,12 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
     applier =
         new Applier<>(
             node,
-            new Applier.Threads(applyPool, snapshotPool, results),
+            new Applier.Threads(
+                applyPool, snapshotPool, node.settings().subscriptions(node.group())::schedule),
             new SessionBudget(node, shared.memory(), shared.remoteLines()),
             groups.pace(),
             spec.clusterMode().hasSessions(),
-            new Applier.Application<>(
-                spec.machine(), spec.codecs().commands(), spec.codecs().results()),
+            new UserCode<>(spec.machine(), spec.codecs().commands(), spec.codecs().results()),
             onTermination(),
             this::fail);
     raft =
@@ -302,6 +304,7 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
     private Mono<Recovery.Recovered> recover() {
       return restore
           .install(own)
+          .then(LogStart.install(node, own, writer))
           .then(Blocking.call(applyPool, () -> recovery.recover(writer.directory(), applier)))
           .doOnNext(this::onRecovered)
           .delayUntil(recovered -> Recovery.commitStored(writer, recovered))

@@ -32,7 +32,7 @@ public final class LogReads {
   }
 
   public void add(Request<List<Entry>> request, long from, long maxBytes) {
-    waiting.add(new Read(request, Math.max(1, from), maxBytes));
+    waiting.add(new Read(request, from, maxBytes));
   }
 
   public void serve(long committedIndex) {

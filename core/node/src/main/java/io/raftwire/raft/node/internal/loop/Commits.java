@@ -3,6 +3,7 @@
 package io.raftwire.raft.node.internal.loop;
 
 import io.raftwire.raft.node.internal.apply.Applier;
+import io.raftwire.raft.node.internal.apply.Item;
 import io.raftwire.raft.node.internal.apply.Items;
 import io.raftwire.raft.node.internal.concurrent.MemoryBudget;
 import io.raftwire.raft.node.internal.foreign.ClusterMode;
@@ -78,7 +79,7 @@ final class Commits {
     if (!dispatching) {
       return;
     }
-    List<Applier.Item> items = new ArrayList<>(entries.size());
+    List<Item> items = new ArrayList<>(entries.size());
     long bytes = 0;
     int changes = 0;
     for (Entry entry : entries) {
@@ -104,7 +105,7 @@ final class Commits {
     snapshots.dispatched(items.size(), bytes);
   }
 
-  private void addItems(Entry entry, List<Applier.Item> items) {
+  private void addItems(Entry entry, List<Item> items) {
     int commands = converter.add(entry, peers.members(), items);
     if (commands > 0) {
       state.dispatchedCommands(commands);

@@ -9,6 +9,7 @@ import io.raftwire.raft.node.internal.membership.MemberChanges;
 import io.raftwire.raft.node.internal.peers.Peers;
 import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raft.node.internal.runtime.NodeContext;
+import io.raftwire.raft.node.internal.startup.LogStart;
 import java.util.List;
 
 /**
@@ -33,7 +34,7 @@ final class EarlyCampaign {
   void begin(ReplicaParts parts) {
     List<Member> founders = parts.founders();
     ClusterMode clusterMode = parts.clusterMode();
-    if (parts.recovered().log().lastIndex() == 0 && !founders.isEmpty()) {
+    if (LogStart.isEmpty(parts.recovered().log()) && !founders.isEmpty()) {
       state.raft.bootstrap(MemberChanges.initial(clusterMode.memberFormat(), founders));
     }
     int advance = clusterMode.initialTicks(node.electionTicks());

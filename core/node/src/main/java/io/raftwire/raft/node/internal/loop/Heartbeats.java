@@ -3,6 +3,7 @@
 package io.raftwire.raft.node.internal.loop;
 
 import io.raftwire.raft.RawNode;
+import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.foreign.ClusterMode;
 import io.raftwire.raft.node.internal.leadership.LeaderContact;
@@ -58,11 +59,23 @@ final class Heartbeats {
     Message heartbeat = message;
     if (message.getType() == MessageType.MsgHeartbeat) {
       contact.describe(message.getTo(), extension);
-    } else if (extension.getQuiescent()) {
-      heartbeat = message.toBuilder().setCommit(state.commitIndex).build();
     } else {
-      lease.describe(message, extension.setLagging(!contact.isCaughtUp()));
+      heartbeat = describeResponse(message, extension);
     }
     peers.send(PeerMessages.extend(heartbeat, extension.build()));
+  }
+
+  private Message describeResponse(Message response, HeartbeatExtension.Builder extension) {
+    extension.setRulesVersion(applier.knownRules());
+    // The leader must not replace a voter with a member whose state is not known to be right.
+    boolean trusted = applier.check().condition() == NodeStatus.Condition.READY;
+    if (!trusted) {
+      extension.clearAppliedIndex().setLagging(true);
+    }
+    if (extension.getQuiescent()) {
+      return response.toBuilder().setCommit(state.commitIndex).build();
+    }
+    lease.describe(response, extension.setLagging(!trusted || !contact.isCaughtUp()));
+    return response;
   }
 }

@@ -3,6 +3,8 @@
 package io.raftwire.raft.node.internal.loop;
 
 import io.raftwire.MemberId;
+import io.raftwire.raft.node.internal.compare.Comparisons;
+import io.raftwire.raft.node.internal.compare.RuleChanges;
 import io.raftwire.raft.node.internal.leadership.Quiescence;
 import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
 import io.raftwire.raft.node.internal.proto.Notice;
@@ -20,18 +22,24 @@ final class Inbound {
   private final Quiescence quiescence;
   private final SnapshotManager snapshots;
   private final HostMonitor monitor;
+  private final RuleChanges rules;
+  private final Comparisons comparisons;
 
   Inbound(
       RaftInput raft,
       ProposalGate proposals,
       Quiescence quiescence,
       SnapshotManager snapshots,
-      HostMonitor monitor) {
+      HostMonitor monitor,
+      RuleChanges rules,
+      Comparisons comparisons) {
     this.raft = raft;
     this.proposals = proposals;
     this.quiescence = quiescence;
     this.snapshots = snapshots;
     this.monitor = monitor;
+    this.rules = rules;
+    this.comparisons = comparisons;
   }
 
   /** Processes a message from a peer, or drops it, which Raft tolerates. */
@@ -41,6 +49,11 @@ final class Inbound {
       return;
     }
     HeartbeatExtension extension = PeerMessages.extension(message);
+    if (message.getType() == MessageType.MsgHeartbeatResp) {
+      // An upgraded follower may agree to sleep with its first response.
+      rules.stated(message.getFrom(), extension.getRulesVersion());
+      wakeIf(rules.isDue());
+    }
     if (!quiescence.admit(message, extension)) {
       return;
     }
@@ -51,12 +64,19 @@ final class Inbound {
     }
   }
 
+  private void wakeIf(boolean hasWork) {
+    if (hasWork) {
+      quiescence.wake();
+    }
+  }
+
   private void receive(Message message, Notice notice) {
     switch (notice.getKindCase()) {
       case QUIESCENCE ->
           quiescence.signalled(message.getFrom(), message.getTerm(), notice.getQuiescence());
       case PROPOSAL_CHECK -> proposals.receiveCheck(message);
       case PROPOSAL_CHECK_RESPONSE -> proposals.checked(notice.getProposalCheckResponse());
+      case DIGEST -> wakeIf(comparisons.receive(message.getFrom(), notice.getDigest()));
       case INVENTORY_REQUEST -> snapshots.sendInventory(message, notice.getInventoryRequest());
       case INVENTORY -> snapshots.inventoryReceived(message.getFrom(), notice.getInventory());
       default -> monitor.receive(MemberId.of(message.getFrom()), notice);

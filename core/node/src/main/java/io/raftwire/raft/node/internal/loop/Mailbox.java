@@ -17,6 +17,7 @@ import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.SnapshotInfo;
+import io.raftwire.raft.node.StateComparison;
 import io.raftwire.raft.node.internal.concurrent.MemoryBudget;
 import io.raftwire.raft.node.internal.concurrent.Request;
 import io.raftwire.raft.node.internal.concurrent.Termination;
@@ -122,7 +123,8 @@ public final class Mailbox
             0,
             NodeStatus.Condition.NO_LEADER,
             false,
-            Members.NONE);
+            Members.NONE,
+            StateComparison.NONE);
     statuses.emit(status);
   }
 
@@ -405,7 +407,9 @@ public final class Mailbox
   @Override
   public Mono<List<Entry>> read(long from, long maxBytes) {
     return this.<List<Entry>>untimedRequest(
-            (running, request) -> running.logReads.add(request, from, maxBytes))
+            (running, request) ->
+                running.logReads.add(
+                    request, from > 1 ? from : running.applier.firstIndex(), maxBytes))
         .onErrorComplete(RequestException.class);
   }
 
@@ -564,6 +568,7 @@ public final class Mailbox
         || now.term() != before.term()
         || now.condition() != before.condition()
         || now.readyToLead() != before.readyToLead()
+        || now.comparison().needsOperator() != before.comparison().needsOperator()
         || !now.leader().equals(before.leader())
         || !Objects.equals(now.members(), before.members())) {
       emitStatus();
@@ -621,7 +626,8 @@ public final class Mailbox
         last.appliedIndex(),
         why,
         false,
-        last.members());
+        last.members(),
+        last.comparison());
   }
 
   @Override
@@ -641,7 +647,8 @@ public final class Mailbox
             applied,
             last.condition(),
             last.readyToLead(),
-            last.members());
+            last.members(),
+            last.comparison());
   }
 
   public Flux<NodeStatus> statuses() {

@@ -6,7 +6,7 @@ import io.raftwire.MemberRemovedException;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.ConfChanges;
 import io.raftwire.raft.node.Members;
-import io.raftwire.raft.node.internal.apply.Applier;
+import io.raftwire.raft.node.internal.apply.Item;
 import io.raftwire.raft.node.internal.log.LogAppender;
 import io.raftwire.raft.node.internal.membership.MemberChanges;
 import io.raftwire.raft.node.internal.peers.Peers;
@@ -70,7 +70,7 @@ final class MemberUpdates {
   /**
    * Takes a committed change, and returns it for the applier. {@link #publish} follows its batch.
    */
-  Applier.Item change(Entry entry) {
+  Item change(Entry entry) {
     Proposal proposal = proposals.committedChange(entry);
     Members next;
     try {
@@ -82,7 +82,7 @@ final class MemberUpdates {
           node,
           entry.getIndex(),
           refusal.getMessage());
-      return new Applier.RaftEntry(
+      return new Item.RaftEntry(
           entry,
           peers.members(),
           proposal == null ? () -> {} : () -> proposal.resolve(null, refusal));
@@ -104,7 +104,7 @@ final class MemberUpdates {
     node.recorder().event(NodeRecorder.Event.MEMBERS_CHANGED);
     // If a crash lost the commit index, this member would wait for the vote of one it made stop.
     appender.syncCommit(entry.getIndex(), () -> peers.ban(next.removed()));
-    return new Applier.RaftEntry(
+    return new Item.RaftEntry(
         entry, next, proposal == null ? () -> {} : () -> proposal.resolve(entry.getIndex(), null));
   }
 

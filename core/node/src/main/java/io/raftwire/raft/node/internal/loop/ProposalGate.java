@@ -6,6 +6,10 @@ import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.raft.StepResult;
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.node.NodeStatus;
+import io.raftwire.raft.node.internal.apply.StateCheck;
+import io.raftwire.raft.node.internal.compare.Comparisons;
+import io.raftwire.raft.node.internal.compare.RuleChanges;
 import io.raftwire.raft.node.internal.concurrent.Request;
 import io.raftwire.raft.node.internal.leadership.Leadership;
 import io.raftwire.raft.node.internal.peers.Peers;
@@ -34,6 +38,9 @@ final class ProposalGate {
   private final Proposals proposals;
   private final Timekeeper timekeeper;
   private final Leadership leadership;
+  private final RuleChanges rules;
+  private final Comparisons comparisons;
+  private final StateCheck check;
   private final HostMemory memory;
   private final SessionBudget sessions;
   private final ForwardedProposals forwarded;
@@ -46,7 +53,9 @@ final class ProposalGate {
       ReplicaLog log,
       Proposals proposals,
       Timekeeper timekeeper,
-      Leadership leadership) {
+      Leadership leadership,
+      RuleChanges rules,
+      Comparisons comparisons) {
     this.node = node;
     this.state = state;
     this.peers = peers;
@@ -54,6 +63,9 @@ final class ProposalGate {
     this.proposals = proposals;
     this.timekeeper = timekeeper;
     this.leadership = leadership;
+    this.rules = rules;
+    this.comparisons = comparisons;
+    this.check = parts.applier().check();
     this.memory = parts.shared().memory();
     this.sessions = parts.applier().budget();
     this.forwarded =
@@ -61,6 +73,11 @@ final class ProposalGate {
   }
 
   void propose(Request<Object> request, Proposal proposal, ByteString command) {
+    RequestException differs = proposal.isResolved() ? null : check.refusal(false);
+    if (differs != null) {
+      request.fail(differs);
+      return;
+    }
     // The retry of a command that is applied already gets its result, whatever the free space.
     String refusal = proposal.isResolved() ? null : findRefusal(proposal);
     if (refusal == null) {
@@ -108,6 +125,11 @@ final class ProposalGate {
     }
   }
 
+  /** Returns whether requests wait until this member's state is compared after its start. */
+  boolean awaitsComparison() {
+    return check.condition() == NodeStatus.Condition.LAGGING;
+  }
+
   /** Passes the waiting proposals to Raft, as far as the log takes them. */
   void send() {
     forwarded.send();
@@ -119,7 +141,18 @@ final class ProposalGate {
     }
     // Followers without space would drop the entry, and nothing after it could be committed.
     if (!leadership.leaderRefuses()) {
+      if (!rules.propose()) {
+        return false;
+      }
       timekeeper.propose();
+      comparisons.propose();
+    }
+    RequestException differs = proposals.hasQueued() ? check.refusal(false) : null;
+    if (differs != null) {
+      proposals.refuseUnsent(differs);
+    } else if (awaitsComparison()) {
+      // This member's results could be wrong. The commands of its followers need not wait.
+      return true;
     }
     return (!proposals.hasQueued() || timekeeper.prepare()) && proposals.send();
   }
@@ -145,6 +178,8 @@ final class ProposalGate {
   }
 
   void leaderChanged() {
+    rules.leaderChanged();
+    comparisons.leaderChanged();
     proposals.leaderChanged();
     forwarded.clear();
   }

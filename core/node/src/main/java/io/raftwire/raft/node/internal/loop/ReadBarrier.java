@@ -4,6 +4,7 @@ package io.raftwire.raft.node.internal.loop;
 
 import io.raftwire.MemberId;
 import io.raftwire.raft.client.ReadConsistency;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.concurrent.Request;
 import io.raftwire.raft.node.internal.leadership.Leadership;
@@ -44,7 +45,13 @@ final class ReadBarrier {
   }
 
   void read(List<Request<?>> batch, ReadConsistency consistency) {
-    reads.addAll(batch, consistency, index -> applier.read(batch));
+    // Without a leader, they would otherwise time out before the applier could refuse them.
+    RequestException refusal = applier.check().refusal(false);
+    if (refusal != null) {
+      batch.forEach(read -> read.fail(refusal));
+    } else {
+      reads.addAll(batch, consistency, index -> applier.read(batch));
+    }
   }
 
   void readIndex(Request<Long> request) {

@@ -67,7 +67,9 @@ final class ReadyLoop {
   void sendRequests() {
     do {
       proposals.send();
-      reads.send();
+      if (!proposals.awaitsComparison()) {
+        reads.send();
+      }
     } while (process());
   }
 

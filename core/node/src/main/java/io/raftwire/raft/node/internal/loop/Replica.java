@@ -13,6 +13,10 @@ import io.raftwire.raft.internal.rules.NonBlockingLog;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.NodeStatus.Condition;
 import io.raftwire.raft.node.internal.apply.Applier;
+import io.raftwire.raft.node.internal.compare.Comparisons;
+import io.raftwire.raft.node.internal.compare.DigestReporter;
+import io.raftwire.raft.node.internal.compare.LeaderEntries;
+import io.raftwire.raft.node.internal.compare.RuleChanges;
 import io.raftwire.raft.node.internal.foreign.ClusterMode;
 import io.raftwire.raft.node.internal.leadership.Health;
 import io.raftwire.raft.node.internal.leadership.LeaderContact;
@@ -26,6 +30,7 @@ import io.raftwire.raft.node.internal.membership.Reconfiguration;
 import io.raftwire.raft.node.internal.peers.Peers;
 import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raft.node.internal.proposal.Proposals;
+import io.raftwire.raft.node.internal.proto.Operation;
 import io.raftwire.raft.node.internal.read.Lease;
 import io.raftwire.raft.node.internal.read.Reads;
 import io.raftwire.raft.node.internal.runtime.HostMonitor;
@@ -71,6 +76,7 @@ final class Replica {
   private final RaftState state;
   private final Proposals proposals;
   private final Quiescence quiescence;
+  private final DigestReporter reporter;
   private final Heartbeats heartbeats;
   private final Ticks ticks;
   private final ReadyLoop loop;
@@ -130,6 +136,12 @@ final class Replica {
             shared.remoteLines());
     var reads = new Reads(node, state, lease, divergence, applier::appliedIndex);
 
+    // Equal states.
+    var entries = new LeaderEntries(state, timekeeper, applier::appliedIndex);
+    var rules = new RuleChanges(node, state, peers, contact::isInContact, applier, entries);
+    var comparisons = new Comparisons(node, state, peers, contact::isInContact, applier, entries);
+    reporter = new DigestReporter(node, state, peers, contact::isCaughtUp, applier, comparisons);
+
     // Snapshots.
     var sender =
         new SnapshotReplicator(
@@ -179,7 +191,16 @@ final class Replica {
             node, state, new ReplicaResources(parts, state, peers, appender, raftLog, sender));
     leadership =
         new Leadership(
-            node, mode.isNative(), monitor, groups, writer, state, peers, health, contact);
+            node,
+            mode.isNative(),
+            monitor,
+            groups,
+            writer,
+            state,
+            peers,
+            health,
+            contact,
+            applier.check()::condition);
     ticks =
         new Ticks(
             ticker,
@@ -188,6 +209,7 @@ final class Replica {
             contact,
             leadership,
             timekeeper,
+            comparisons,
             proposals,
             this::sendHeartbeat);
     quiescence = new Quiescence(node, mode.isNative(), monitor, state, peers, ticks);
@@ -204,7 +226,10 @@ final class Replica {
             sender::keepsFailing,
             contact::appliedIndex,
             parts.dial(),
-            timekeeper::reset);
+            (operation, ticket) ->
+                operation.getKind() == Operation.Kind.RESET_TIME
+                    ? timekeeper.reset()
+                    : comparisons.accept(operation, ticket));
     Runnable onMembers =
         () -> {
           leadership.decide();
@@ -215,12 +240,23 @@ final class Replica {
             node, parts, state, peers, proposals, lease, appender, campaign, onMembers);
 
     // The input of the algorithm.
-    gate = new ProposalGate(node, parts, state, peers, storage, proposals, timekeeper, leadership);
+    gate =
+        new ProposalGate(
+            node,
+            parts,
+            state,
+            peers,
+            storage,
+            proposals,
+            timekeeper,
+            leadership,
+            rules,
+            comparisons);
     barrier = new ReadBarrier(node, state, reads, applier, reconfiguration, leadership);
     links = new Reachability(node, state, peers, monitor, quiescence, proposals);
     var filter = new MessageFilter(lease, storage, snapshots, leadership, groups);
     var input = new RaftInput(node, state, peers, contact, elections, deferred, filter, divergence);
-    inbound = new Inbound(input, gate, quiescence, snapshots, monitor);
+    inbound = new Inbound(input, gate, quiescence, snapshots, monitor, rules, comparisons);
 
     // The output of the algorithm.
     heartbeats = new Heartbeats(parts, state, peers, quiescence, contact, lease);
@@ -234,6 +270,8 @@ final class Replica {
             state, storage, outbound, commits, gate, reads, leaderChange, elections, deferred);
 
     ticks.add(loop::tick, raftLog::isIdle);
+    ticks.add(reporter::tick, reporter::isIdle);
+    ticks.add(comparisons::tick, () -> comparisons.isIdle() && !rules.isDue());
     ticks.add(health::tick, health::isHealthy);
     ticks.add(leadership::tick, leadership::isIdle);
     ticks.add(reconfiguration::tick, reconfiguration::isIdle);
@@ -317,7 +355,11 @@ final class Replica {
   void afterBurst() {
     loop.process();
     // A ready member decides at most on its ticks. Any other should become ready without a delay.
-    if (leadership.condition() != Condition.READY) {
+    if (leadership.condition() != Condition.READY
+        || applier.check().condition() != Condition.READY) {
+      leadership.decide();
+    }
+    if (reporter.update()) {
       leadership.decide();
     }
     loop.sendRequests();

@@ -7,6 +7,7 @@ import io.raftwire.raft.PeerProgress;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.NodeStatus.Condition;
+import io.raftwire.raft.node.StateComparison;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.concurrent.Request;
 import io.raftwire.raft.node.internal.foreign.ClusterMode;
@@ -62,9 +63,16 @@ final class StatusView {
     long applied = applier.appliedIndex();
     Condition condition = leadership.condition();
     // A member of a foreign cluster names the leader that Raft remembers, as etcd does.
-    boolean named =
-        state.leader != 0 && (condition != Condition.NO_LEADER || !clusterMode.isNative());
-    boolean readyToLead = state.isReadyToLead() && !leadership.leadsAsLastResort();
+    boolean hasLeader =
+        condition == Condition.STATE_DIFFERS
+            ? contact.hasLeader()
+            : condition != Condition.NO_LEADER;
+    boolean named = state.leader != 0 && (hasLeader || !clusterMode.isNative());
+    boolean readyToLead =
+        state.isReadyToLead()
+            && !leadership.leadsAsLastResort()
+            && applier.check().condition() == Condition.READY;
+    StateComparison comparison = applier.check().status();
     NodeStatus last = lastStatus;
     if (last == null
         || last.role() != state.role
@@ -75,6 +83,7 @@ final class StatusView {
         || last.appliedIndex() != applied
         || last.condition() != condition
         || last.readyToLead() != readyToLead
+        || !last.comparison().equals(comparison)
         || !Objects.equals(last.members(), peers.members())) {
       Optional<MemberId> leader = named ? Optional.of(MemberId.of(state.leader)) : Optional.empty();
       last =
@@ -86,7 +95,8 @@ final class StatusView {
               applied,
               condition,
               readyToLead,
-              peers.members());
+              peers.members(),
+              comparison);
       lastStatus = last;
     }
     return last;

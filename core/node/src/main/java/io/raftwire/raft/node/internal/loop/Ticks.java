@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.loop;
 
+import io.raftwire.raft.node.internal.compare.Comparisons;
 import io.raftwire.raft.node.internal.leadership.LeaderContact;
 import io.raftwire.raft.node.internal.leadership.Leadership;
 import io.raftwire.raft.node.internal.leadership.Quiescence;
@@ -17,21 +18,17 @@ import java.util.function.Consumer;
 /** Ticks the parts of a replica, and suspends their ticks while the group is quiescent. */
 final class Ticks implements Quiescence.Replica {
 
-  /**
-   * A part of the replica that needs ticks. A group sleeps only if all of its parts are idle, so
-   * none can be left with work that no tick would finish.
-   */
-  private record Periodic(Runnable tick, BooleanSupplier isIdle) {}
-
   private final Ticker ticker;
   private final Ticker.Target target;
   private final ReplicaLog log;
   private final LeaderContact contact;
   private final Leadership leadership;
   private final Timekeeper timekeeper;
+  private final Comparisons comparisons;
   private final Proposals proposals;
   private final Consumer<Message> heartbeats;
-  private final List<Periodic> periodic = new ArrayList<>();
+  private final List<Runnable> ticks = new ArrayList<>();
+  private final List<BooleanSupplier> idleChecks = new ArrayList<>();
 
   Ticks(
       Ticker ticker,
@@ -40,6 +37,7 @@ final class Ticks implements Quiescence.Replica {
       LeaderContact contact,
       Leadership leadership,
       Timekeeper timekeeper,
+      Comparisons comparisons,
       Proposals proposals,
       Consumer<Message> heartbeats) {
     this.ticker = ticker;
@@ -48,27 +46,36 @@ final class Ticks implements Quiescence.Replica {
     this.contact = contact;
     this.leadership = leadership;
     this.timekeeper = timekeeper;
+    this.comparisons = comparisons;
     this.proposals = proposals;
     this.heartbeats = heartbeats;
   }
 
-  /** Adds a part, which is ticked after those before it. */
+  /**
+   * Adds a part, which is ticked after those before it. A group sleeps only if all of its parts are
+   * idle, so none can be left with work that no tick would finish.
+   */
   void add(Runnable tick, BooleanSupplier isIdle) {
-    periodic.add(new Periodic(tick, isIdle));
+    ticks.add(tick);
+    idleChecks.add(isIdle);
   }
 
   void tick() {
-    periodic.forEach(part -> part.tick().run());
+    ticks.forEach(Runnable::run);
   }
 
   /** Returns whether a quiescent replica has work that needs ticks. */
   boolean areNeeded() {
-    return timekeeper.isDue() || !leadership.isIdle();
+    return isEntryDue() || !leadership.isIdle();
+  }
+
+  private boolean isEntryDue() {
+    return timekeeper.isDue() || comparisons.isDue();
   }
 
   @Override
   public boolean isIdle() {
-    return periodic.stream().allMatch(part -> part.isIdle().getAsBoolean());
+    return idleChecks.stream().allMatch(BooleanSupplier::getAsBoolean);
   }
 
   @Override
@@ -83,8 +90,8 @@ final class Ticks implements Quiescence.Replica {
       // No tick follows that would release the entries of a follower that has caught up late.
       log.evict();
       ticker.suspend(target);
-      if (timekeeper.hasDeadline()) {
-        ticker.setAlarm(target, timekeeper::isDue);
+      if (timekeeper.hasDeadline() || comparisons.isScheduled()) {
+        ticker.setAlarm(target, this::isEntryDue);
       }
     } else {
       ticker.add(target);

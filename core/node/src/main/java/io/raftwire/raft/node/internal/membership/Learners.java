@@ -181,13 +181,13 @@ final class Learners {
     return response;
   }
 
-  /** Returns the entries that some learners lack together, or 0 while one receives a snapshot. */
+  /** Returns the entries that some learners lack together, or 0 while that is unknown. */
   private long lag(List<Member> learners) {
     Map<Long, PeerProgress> all = state.raft.status().progress();
     long sum = 0;
     for (Member learner : learners) {
       PeerProgress one = all.get(learner.id().value());
-      if (one == null || one.state() == PeerProgress.State.SNAPSHOT) {
+      if (one == null || one.match() == 0 || one.state() == PeerProgress.State.SNAPSHOT) {
         return 0;
       }
       sum += Math.max(0, state.commitIndex - one.match());

@@ -64,7 +64,7 @@ final class OperationStep {
         operation.getKind() != Operation.Kind.UNRECOGNIZED,
         "an unknown operation: %d (expected: 0 to %d)",
         operation.getKindValue(),
-        Operation.Kind.SET_VOTERS_VALUE);
+        Operation.Kind.ACCEPT_STATE_VALUE);
     if (members.isJoint()) {
       node.probe("OPERATION_WHILE_JOINT", true);
       return waiting("the leader has yet to leave a joint configuration");

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import reactor.core.publisher.Mono;
 
@@ -38,11 +37,16 @@ public final class Reconfiguration {
   // With fewer, a host votes before it is ready. Otherwise a rolling replacement loses the quorum.
   private static final int MIN_CATALOG_VOTERS = 3;
 
+  /** The steps of the operations that change no members. */
+  public interface OtherSteps {
+    ControlResponse.Builder take(Operation operation, long ticketNanos);
+  }
+
   private final NodeContext node;
   private final RaftState state;
   private final Roster peers;
   private final Succession leadership;
-  private final Supplier<ControlResponse.Builder> resetTime;
+  private final OtherSteps others;
   private final Learners learners;
 
   public Reconfiguration(
@@ -53,12 +57,12 @@ public final class Reconfiguration {
       Predicate<MemberId> snapshotsFail,
       ToLongFunction<MemberId> appliedIndex,
       Function<Member, Mono<Void>> dial,
-      Supplier<ControlResponse.Builder> resetTime) {
+      OtherSteps others) {
     this.node = node;
     this.state = state;
     this.peers = peers;
     this.leadership = leadership;
-    this.resetTime = resetTime;
+    this.others = others;
     this.learners = new Learners(node, state, peers, snapshotsFail, appliedIndex, dial);
   }
 
@@ -146,8 +150,9 @@ public final class Reconfiguration {
   }
 
   private ControlResponse.Builder takeStep(Operation operation, boolean mayAct, long since) {
-    if (operation.getKind() == Operation.Kind.RESET_TIME) {
-      return mayAct ? resetTime.get() : waiting("the leader has issued a new ticket");
+    if (operation.getKind() == Operation.Kind.RESET_TIME
+        || operation.getKind() == Operation.Kind.ACCEPT_STATE) {
+      return mayAct ? others.take(operation, since) : waiting("the leader has issued a new ticket");
     }
     QuorumCheck quorum = new QuorumCheck(node, peers, learners, since);
     return new OperationStep(node, operation, peers, learners, quorum, proposer(mayAct)).take();

@@ -17,6 +17,9 @@ public final class RaftState {
   public long term;
   public long commitIndex;
 
+  /** The commit index of a member that has received nothing yet; 0 once it has a snapshot. */
+  public final long startIndex;
+
   /** The last entry or snapshot that was passed to the applier. */
   public long dispatchedIndex;
 
@@ -33,6 +36,7 @@ public final class RaftState {
     this.raft = raft;
     term = hardState.getTerm();
     commitIndex = hardState.getCommit();
+    startIndex = snapshot.getConfState().getVotersCount() == 0 ? snapshot.getIndex() : 0;
     dispatchedIndex = snapshot.getIndex();
     dispatchedTerm = snapshot.getTerm();
   }

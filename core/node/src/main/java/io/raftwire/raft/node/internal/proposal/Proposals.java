@@ -273,7 +273,10 @@ public final class Proposals {
     boolean sent = false;
     holdWindow();
     // A new member knows no commit index yet, so its commands could look expired.
-    while (!blocked && state.leader != 0 && state.commitIndex > 0 && !queue.isEmpty()) {
+    while (!blocked
+        && state.leader != 0
+        && state.commitIndex > state.startIndex
+        && !queue.isEmpty()) {
       List<Proposal> batch = nextBatch();
       if (batch.isEmpty()) {
         break;
@@ -549,6 +552,15 @@ public final class Proposals {
         refuse(request);
       } else if (request != null) {
         spareBytes -= proposal.data.size();
+      }
+    }
+  }
+
+  /** Fails the queued proposals that were never sent, so that their failure is definite. */
+  public void refuseUnsent(RequestException cause) {
+    for (Proposal proposal : queue) {
+      if (proposal.sends() == 0) {
+        proposal.failAttempt(cause.reason(), String.valueOf(cause.getMessage()));
       }
     }
   }

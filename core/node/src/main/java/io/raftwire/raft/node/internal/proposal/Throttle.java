@@ -38,7 +38,13 @@ final class Throttle {
 
   void tick() {
     long now = node.now();
-    samples.add(new Sample(now, appliedCount.getAsLong(), committedBytes));
+    long applied = appliedCount.getAsLong();
+    // Of equal samples only the latest matters, so an idle group keeps few.
+    Sample last = samples.peekLast();
+    if (last != null && last.appliedCount() == applied && last.committedBytes() == committedBytes) {
+      samples.removeLast();
+    }
+    samples.add(new Sample(now, applied, committedBytes));
     while (now - samples.element().time() > period()) {
       samples.remove();
     }

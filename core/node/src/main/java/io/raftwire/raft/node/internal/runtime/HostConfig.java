@@ -93,6 +93,11 @@ public record HostConfig(
     return 2 * electionTimeout.toNanos();
   }
 
+  /** Returns for how long requests may be held back while a member waits for the others. */
+  public long holdNanos() {
+    return Math.min(4 * electionTimeout.toNanos(), requestTimeout.toNanos() / 2);
+  }
+
   /** The maximum size of the entries in one message, unless it has only one. */
   public int batchBytes() {
     return (int) Math.min(environment.limit("batch bytes", 1 << 20), groupBytes());
@@ -132,5 +137,10 @@ public record HostConfig(
   /** Returns a group's worker of the RAFT, IO or RESULTS pool. */
   public Scheduler scheduler(Environment.Pool pool, long group) {
     return environment.scheduler(pool, worker(group));
+  }
+
+  /** Returns the scheduler that signals a group's watches and feeds. */
+  public Scheduler subscriptions(long group) {
+    return environment.subscriptions(worker(group));
   }
 }

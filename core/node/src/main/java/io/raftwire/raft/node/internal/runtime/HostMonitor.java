@@ -128,6 +128,7 @@ public final class HostMonitor {
             .setElectionNanos(election)
             .setMaxSilenceNanos(Math.min(election, 3 * heartbeat))
             .setStarting(true)
+            .setSkipsIndexes(true)
             .build();
   }
 

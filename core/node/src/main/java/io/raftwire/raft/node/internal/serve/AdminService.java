@@ -17,6 +17,8 @@ import io.raftwire.raft.catalog.Move;
 import io.raftwire.raft.catalog.Placement;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.Membership;
+import io.raftwire.raft.node.StateComparison;
+import io.raftwire.raft.node.internal.control.ComparisonRecords;
 import io.raftwire.raft.node.internal.control.ManagedReplica;
 import io.raftwire.raft.node.internal.control.MembershipService;
 import io.raftwire.raft.node.internal.lifecycle.ReplicaRuntime;
@@ -34,6 +36,7 @@ import io.raftwire.raft.node.internal.runtime.Arguments;
 import io.raftwire.raft.node.internal.runtime.HostConfig;
 import io.raftwire.raft.node.internal.runtime.HostMonitor;
 import io.raftwire.raft.node.internal.runtime.LogWriter;
+import io.raftwire.raft.node.internal.startup.LogStart;
 import io.raftwire.raft.node.internal.startup.Recovery;
 import io.raftwire.raft.node.internal.time.ClockWatch;
 import io.raftwire.raft.node.spi.Environment;
@@ -44,7 +47,9 @@ import io.raftwire.raft.storage.internal.wal.GroupLog;
 import io.raftwire.raft.storage.internal.wal.WriteAheadLog;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
@@ -54,6 +59,7 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -75,7 +81,8 @@ public final class AdminService {
   private static final int PAGE_GROUPS = 256;
   private static final int PAGE_MOVES = 128;
   private static final int MAX_CONCURRENT_VIEWS = 128;
-  private static final int MAX_CONCURRENT_RESETS = 128;
+  private static final int MAX_CONCURRENT_OPERATIONS = 128;
+  private static final int MAX_DIVERGED_GROUPS = 1000;
   private static final Parser<AdminRequestEnvelope> PARSER =
       DiscardUnknownFieldsParser.wrap(AdminRequestEnvelope.parser());
 
@@ -114,7 +121,7 @@ public final class AdminService {
 
   /** Returns a control handler that serves the admin requests, and passes on all others. */
   public Function<ByteString, Flux<ByteString>> around(
-      Function<ByteString, Mono<ByteString>> others) {
+      Function<ByteString, Publisher<ByteString>> others) {
     return bytes ->
         Flux.defer(
             () -> {
@@ -223,6 +230,14 @@ public final class AdminService {
               clocks.timeAheadMillis().ifPresent(response.getGroupsBuilder(0)::setTimeAheadMillis);
               if (host != null && !request.hasGroup()) {
                 host.describe().accept(response.getGroupsBuilder(0));
+                diverged().entrySet().stream()
+                    .limit(MAX_DIVERGED_GROUPS)
+                    .forEach(
+                        one ->
+                            response
+                                .getGroupsBuilder(0)
+                                .putDivergedGroups(
+                                    one.getKey(), ComparisonRecords.toRecord(one.getValue())));
                 host.catalog().omittedGroups().stream()
                     .limit(MAX_OMITTED_GROUPS)
                     .forEach(response::addOmitted);
@@ -239,6 +254,19 @@ public final class AdminService {
             });
   }
 
+  /** Returns the groups of this host whose comparison needs an operator, in order. */
+  private Map<Long, StateComparison> diverged() {
+    Map<Long, StateComparison> found = new TreeMap<>();
+    for (long group : managedHost().catalog().storedGroups()) {
+      ManagedReplica replica = replicas.apply(group);
+      if (replica != null) {
+        found.put(group, replica.raft().status().comparison());
+      }
+    }
+    found.values().removeIf(comparison -> !comparison.needsOperator());
+    return found;
+  }
+
   private Mono<AdminResponse> replica(AdminRequest request) {
     // A force would take the response of another host for proof that the replica is lost.
     if (request.getResponder() != 0) {
@@ -253,10 +281,11 @@ public final class AdminService {
 
   private GroupReport withLog(GroupReport report) {
     GroupLog entries = wal().group(report.getGroup());
+    boolean empty = LogStart.isEmpty(entries);
     return report.toBuilder()
         .addAllLivePeers(monitor.notLost().stream().map(MemberId::value).toList())
-        .setLastIndex(entries.lastIndex())
-        .setLastTerm(entries.term(entries.lastIndex()))
+        .setLastIndex(empty ? 0 : entries.lastIndex())
+        .setLastTerm(empty ? 0 : entries.term(entries.lastIndex()))
         .setLastMembers(
             NativeMemberFormat.toRecord(Recovery.lastMembers(entries, NativeMemberFormat.INSTANCE)))
         .build();
@@ -365,6 +394,7 @@ public final class AdminService {
       case MOVES -> moveEvents();
       case BACKUP -> backupOf.apply(new TreeSet<>(request.getSelectedList()));
       case RESET_TIME -> resetTime(request);
+      case ACCEPT_STATE -> acceptState(request).thenMany(Flux.empty());
       case FOUND -> running(ownGroup()).found().get().thenMany(Flux.empty());
       case ADD, ADD_LEARNER, PROMOTE, REMOVE, UPDATE_URLS, TRANSFER_LEADERSHIP, SNAPSHOT -> {
         // A host that left the cluster of hosts in this way would take its replicas along.
@@ -394,7 +424,23 @@ public final class AdminService {
                     .map(
                         problem ->
                             AdminEvent.newBuilder().setGroup(group).setTimeReset(problem).build()),
-            MAX_CONCURRENT_RESETS);
+            MAX_CONCURRENT_OPERATIONS);
+  }
+
+  private Mono<Void> acceptState(AdminRequest request) {
+    if (host == null || request.hasGroup()) {
+      return running(groupOf(request)).control().acceptState();
+    }
+    Set<Long> groups = diverged().keySet();
+    Arguments.check(
+        !groups.isEmpty(), "group", "none", "one, since none has diverged on " + config);
+    return Flux.fromIterable(groups)
+        .flatMapDelayError(
+            group -> Mono.defer(() -> running(group).control().acceptState()),
+            MAX_CONCURRENT_OPERATIONS,
+            1)
+        .onErrorMap(e -> Exceptions.unwrapMultipleExcludingTracebacks(e).getFirst())
+        .then();
   }
 
   private static Semaphore acquire(Semaphore permits, boolean backup) {

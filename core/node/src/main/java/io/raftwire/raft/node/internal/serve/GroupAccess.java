@@ -4,7 +4,11 @@ package io.raftwire.raft.node.internal.serve;
 
 import io.raftwire.PeerUrl;
 import io.raftwire.group.GroupRequest;
-import io.raftwire.group.GroupRequest.Kind;
+import io.raftwire.group.GroupRequest.Close;
+import io.raftwire.group.GroupRequest.Encoded;
+import io.raftwire.group.GroupRequest.Feed;
+import io.raftwire.group.GroupRequest.Locate;
+import io.raftwire.group.GroupRequest.Ping;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.group.GroupService;
@@ -76,8 +80,10 @@ public final class GroupAccess {
       return Mono.empty();
     }
 
-    /** Returns the peer URLs of the other hosts that may serve a group, the best one first. */
-    default List<PeerUrl> remoteUrls(long group, long leader) {
+    /**
+     * Returns the peer URLs of the other processes that may serve a request, the best one first.
+     */
+    default List<PeerUrl> remoteUrls(GroupRequest request, long leader) {
       return List.of();
     }
 
@@ -163,7 +169,8 @@ public final class GroupAccess {
         codecs,
         request -> ifValid(request, session),
         session::exchangeAll,
-        config.scheduler(Environment.Pool.RESULTS, group));
+        config.scheduler(Environment.Pool.RESULTS, group),
+        config.subscriptions(group));
   }
 
   private Flux<GroupResponse> ifValid(GroupRequest request, GroupService next) {
@@ -181,14 +188,14 @@ public final class GroupAccess {
   Flux<GroupResponse> serveClient(GroupRequest request) {
     if (isMisdirected(request)) {
       return misdirected(request);
-    } else if (request.retried()) {
+    } else if (request.head().retried()) {
       return dispatch(request);
     }
     return Flux.defer(
         () -> {
           // The router repeats each waiting request on one thread, which a flood would stall.
           if (!waiting.tryAcquire()) {
-            return dispatch(request.asAttempt(request.cluster()));
+            return dispatch(request.asAttempt(request.head().cluster()));
           }
           // A watch stops waiting at its first value.
           Disposable release = waiting::release;
@@ -200,17 +207,17 @@ public final class GroupAccess {
   }
 
   private Flux<GroupResponse> dispatch(GroupRequest request) {
-    return switch (request.kind()) {
+    return switch (request) {
       // A client then gives up its pending requests, and sends them to another process.
-      case PING ->
+      case Ping _ ->
           unlessStalled(
               host.running.isDraining() || directory.isCutOff()
                   ? refuse(
                       Status.NO_LEADER, config + " is stopping, or has no contact with a leader")
                   : unlessSlow(Flux.just(describe(GroupResponse.ok(null)))));
-      case LOCATE -> route(request).map(one -> one.isOk() ? describe(one) : one);
-      case CLOSE -> closeSession(request);
-      case COMMAND, QUERY, WATCH, FEED -> session.exchangeOnce(request);
+      case Locate _ -> route(request).map(one -> one.isOk() ? describe(one) : one);
+      case Close _ -> closeSession(request);
+      case Encoded _, Feed _ -> session.exchangeOnce(request);
     };
   }
 
@@ -228,7 +235,7 @@ public final class GroupAccess {
   public Flux<GroupResponse> serveHost(GroupRequest request) {
     GroupService local = one -> isMisdirected(one) ? misdirected(one) : serveLocally(one);
     Flux<GroupResponse> responses = ifValid(request, local);
-    return request.kind() == Kind.PING ? unlessSlow(responses) : responses;
+    return request instanceof Ping ? unlessSlow(responses) : responses;
   }
 
   // The commands that a slow host has accepted as a leader would time out in its queues. One that
@@ -250,7 +257,7 @@ public final class GroupAccess {
   }
 
   private boolean isMisdirected(GroupRequest request) {
-    return request.cluster() != 0 && request.cluster() != directory.cluster();
+    return request.head().cluster() != 0 && request.head().cluster() != directory.cluster();
   }
 
   private Flux<GroupResponse> misdirected(GroupRequest request) {
@@ -261,7 +268,7 @@ public final class GroupAccess {
     return refuse(
         Status.NO_LEADER,
         "cluster id: %x (expected: %x, that of %s; a restored or forced cluster needs a new client)"
-            .formatted(request.cluster(), directory.cluster(), config));
+            .formatted(request.head().cluster(), directory.cluster(), config));
   }
 
   private GroupResponse describe(GroupResponse response) {
@@ -279,7 +286,7 @@ public final class GroupAccess {
             // A sender that retries has a router of its own. But behind a load balancer, it cannot
             // choose the replica that has a feed's position.
             boolean direct =
-                request.retried() && request.kind() != Kind.FEED && isServedLocally(request);
+                request.head().retried() && !(request instanceof Feed) && isServedLocally(request);
             // The group may be deleted while the request waits.
             return (direct ? serveLocally(request) : router.exchange(request))
                 .map(one -> one.isOk() || one.indeterminate() ? one : unlessDeleted(request, one));
@@ -313,7 +320,7 @@ public final class GroupAccess {
   }
 
   private Flux<GroupResponse> serveLocally(GroupRequest request) {
-    if (request.kind() == Kind.PING) {
+    if (request instanceof Ping) {
       return unlessStalled(Flux.just(GroupResponse.ok(null)));
     }
     DefaultRaftNode<?, ?, ?> replica = directory.replica(request.group());
@@ -350,14 +357,16 @@ public final class GroupAccess {
     @Override
     public List<PeerUrl> urls(GroupRequest request, long leader) {
       boolean local = isServedLocally(request);
-      boolean feed = request.kind() == Kind.FEED;
+      boolean feed = request instanceof Feed;
       if (local && !feed) {
         return List.of(own);
       }
-      List<PeerUrl> urls = new ArrayList<>(directory.remoteUrls(request.group(), leader));
+      List<PeerUrl> urls = new ArrayList<>(directory.remoteUrls(request, leader));
       // A feed's position is gone once all of these lack it, which takes a replica to find out.
       if (!feed || urls.isEmpty() || directory.replica(request.group()) != null) {
-        urls.add(local ? 0 : urls.size(), own);
+        // A node relays only what it lacks, so it must always try itself first.
+        boolean first = local || config.addressing() != Addressing.BY_HOST;
+        urls.add(first ? 0 : urls.size(), own);
       }
       return urls;
     }
@@ -377,7 +386,12 @@ public final class GroupAccess {
     // The other host may be in a far region.
     @Override
     public boolean moves(GroupRequest stream, PeerUrl from) {
-      return !from.equals(own) && isServedLocally(stream);
+      DefaultRaftNode<?, ?, ?> replica = directory.replica(stream.group());
+      return !from.equals(own)
+          && replica != null
+          && isServedLocally(stream)
+          && !(stream instanceof Feed feed
+              && replica.lifecycle.applier.pages().lacks(feed.position()));
     }
 
     @Override

@@ -5,14 +5,17 @@ package io.raftwire.raft.node.internal.serve;
 import com.google.protobuf.ByteString;
 import io.raftwire.group.ClientPort;
 import io.raftwire.group.GroupRequest;
-import io.raftwire.group.GroupRequest.Kind;
+import io.raftwire.group.GroupRequest.Close;
+import io.raftwire.group.GroupRequest.Command;
+import io.raftwire.group.GroupRequest.Encoded;
+import io.raftwire.group.GroupRequest.Feed;
 import io.raftwire.group.GroupRequest.Session;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.group.GroupService;
+import io.raftwire.internal.Digests;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.node.internal.lifecycle.ReplicaRuntime;
-import io.raftwire.raft.node.internal.session.Digests;
 import io.raftwire.raft.node.internal.session.SessionCommand.Caller;
 import java.util.Base64;
 import java.util.regex.Pattern;
@@ -72,7 +75,7 @@ public final class PrincipalService implements GroupService {
     GroupResponse invalid = ReplicaService.validate(request, host.config.maxCommandBytes());
     if (invalid != null) {
       return Flux.just(invalid);
-    } else if (request.requestId().startsWith(SCOPED)) {
+    } else if (request instanceof Command command && command.requestId().startsWith(SCOPED)) {
       String problem = "requestId: starts with U+0000 (expected: any other character)";
       return Flux.just(GroupResponse.failure(Status.INVALID, false, problem));
     }
@@ -80,13 +83,14 @@ public final class PrincipalService implements GroupService {
   }
 
   private Flux<GroupResponse> authorize(GroupRequest request) {
-    Kind kind = request.kind();
     // Finding a group's own limit runs the application's code, which needs another thread.
-    boolean unchecked = authorizer == null && request.body().size() <= minRequestLimit;
-    if (kind == Kind.FEED && !allowsFeeds()) {
+    boolean unchecked =
+        authorizer == null
+            && !(request instanceof Encoded large && large.body().size() > minRequestLimit);
+    if (request instanceof Feed && !allowsFeeds()) {
       String problem = "this client port serves no feeds (expected: allowFeeds on the port)";
       return Flux.just(GroupResponse.failure(Status.FORBIDDEN, false, problem));
-    } else if (unchecked || !kind.needsAuthorization()) {
+    } else if (unchecked || !request.kind().needsAuthorization()) {
       return access.serveClient(scoped(request));
     }
     GroupResponse tooNew = ReplicaService.checkVersion(request, host.config);
@@ -107,14 +111,16 @@ public final class PrincipalService implements GroupService {
 
   private boolean allows(GroupRequest request) {
     Codecs<?, ?, ?, ?> codecs = access.codecs(request.group());
-    boolean feed = request.kind() == Kind.FEED;
-    if (!feed) {
-      ReplicaService.checkClientSize(codecs, request);
+    if (request instanceof Encoded encoded) {
+      ReplicaService.checkClientSize(codecs, encoded);
     }
     if (authorizer == null) {
       return true;
     }
-    Object decoded = feed ? request.position() : ReplicaService.decode(codecs, request);
+    Object decoded =
+        request instanceof Feed feed
+            ? feed.position()
+            : ReplicaService.decode(codecs, (Encoded) request);
     try {
       return authorizer.allows(principal, request.group(), request.kind(), decoded);
     } catch (Throwable e) {
@@ -141,20 +147,24 @@ public final class PrincipalService implements GroupService {
   }
 
   private GroupRequest scoped(GroupRequest request) {
-    Session session = request.session();
-    GroupRequest scoped = request;
-    if (session != null) {
-      long id = scoped(session.id());
-      scoped =
-          scoped.withSession(
-              new Session(
-                  id, session.sequence(), session.floor(), session.issuedAt(), session.after()));
-    }
-    // Anonymous clients share the request ids of the application.
-    return principal.isEmpty() || request.requestId().isEmpty()
-        ? scoped
-        : scoped.withRequestId(
-            SCOPED + Base64.getEncoder().encodeToString(digest(request.requestId()).toByteArray()));
+    return switch (request) {
+      case Command(var head, var body, int version, String id, var session) ->
+          new Command(head, body, version, scoped(id), session == null ? null : scoped(session));
+      case Close(var head, var session) -> new Close(head, scoped(session));
+      default -> request;
+    };
+  }
+
+  // Anonymous clients share the request ids of the application.
+  private String scoped(String requestId) {
+    return principal.isEmpty() || requestId.isEmpty()
+        ? requestId
+        : SCOPED + Base64.getEncoder().encodeToString(digest(requestId).toByteArray());
+  }
+
+  private Session scoped(Session given) {
+    return new Session(
+        scoped(given.id()), given.sequence(), given.floor(), given.issuedAt(), given.after());
   }
 
   // An anonymous client must not be able to name the session of a principal or a host either.

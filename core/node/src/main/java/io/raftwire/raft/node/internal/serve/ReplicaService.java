@@ -5,19 +5,32 @@ package io.raftwire.raft.node.internal.serve;
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupRequest.Close;
+import io.raftwire.group.GroupRequest.Command;
+import io.raftwire.group.GroupRequest.Encoded;
+import io.raftwire.group.GroupRequest.Feed;
 import io.raftwire.group.GroupRequest.Kind;
+import io.raftwire.group.GroupRequest.Locate;
+import io.raftwire.group.GroupRequest.Ping;
+import io.raftwire.group.GroupRequest.Query;
 import io.raftwire.group.GroupRequest.Session;
+import io.raftwire.group.GroupRequest.Watch;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
+import io.raftwire.group.QueryConsistency.Level;
+import io.raftwire.group.QueryConsistency.MaxAge;
+import io.raftwire.internal.Digests;
 import io.raftwire.internal.TakeUntil;
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.CommandTooLargeException;
+import io.raftwire.raft.client.InvalidRequestIdException;
 import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.client.RequestIdReusedException;
+import io.raftwire.raft.client.internal.ClientSession;
 import io.raftwire.raft.client.internal.RequestId;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.NodeStatus.Condition;
@@ -29,17 +42,14 @@ import io.raftwire.raft.node.internal.concurrent.CodecQueue;
 import io.raftwire.raft.node.internal.lifecycle.DefaultRaftNode;
 import io.raftwire.raft.node.internal.proposal.EncodedCommand;
 import io.raftwire.raft.node.internal.read.Freshness;
+import io.raftwire.raft.node.internal.runtime.Arguments;
 import io.raftwire.raft.node.internal.runtime.HostConfig;
-import io.raftwire.raft.node.internal.session.Digests;
 import io.raftwire.raft.node.internal.session.SessionCommand;
 import io.raftwire.raft.node.internal.session.SessionCommand.Caller;
 import io.raftwire.raft.node.internal.session.SessionException;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -58,10 +68,6 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
   // The message of a codec's exception may quote the whole request.
   private static final int MAX_MESSAGE_CHARS = 1000;
   private static final int MAX_DECODED_WATCH_BYTES = 256;
-  private static final Set<Kind> BODILESS = Set.of(Kind.PING, Kind.LOCATE, Kind.CLOSE);
-
-  private static final String POSITIONED = "positioned";
-  private static final Pattern MAX_AGE = Pattern.compile("stale-([0-9]{1,19})ms");
 
   private static final GroupResponse NO_RESULT = GroupResponse.ok(null);
 
@@ -69,9 +75,10 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
   static boolean accepts(NodeStatus status, Freshness freshness, GroupRequest request) {
     // A replica that has just joined has no members, and no state yet either.
     return isServing(status)
-        || (request.isStale()
-            && (maxAgeNanos(request) < 0 || freshness.isWithin(maxAgeNanos(request)))
-            && status.appliedIndex() >= request.minIndex()
+        || (request instanceof Query query
+            && query.consistency().isStale()
+            && (!(query.consistency() instanceof MaxAge age) || freshness.isWithin(nanos(age)))
+            && status.appliedIndex() >= query.minIndex()
             && status.condition() == Condition.NO_LEADER
             && !status.members().voters().isEmpty());
   }
@@ -79,29 +86,23 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
   /** Returns why the fields of a request are invalid, or null. No replica would serve it then. */
   static @Nullable GroupResponse validate(GroupRequest request, int maxBodyBytes) {
     try {
-      checkSize(request, request.body(), "maxCommandBytes", maxBodyBytes);
-      // The authorizer does not see such a request, so any client could load the links with it.
-      if (BODILESS.contains(request.kind()) && !request.body().isEmpty()) {
-        throw new IllegalArgumentException(
-            "body: %d bytes (expected: none in a %s)"
-                .formatted(request.body().size(), request.kind()));
+      if (request instanceof Encoded encoded) {
+        checkSize(encoded, encoded.body(), "maxCommandBytes", maxBodyBytes);
       }
-      if (request.kind() == Kind.FEED
-          && (request.body().size() != Long.BYTES || request.position() < 0)) {
-        throw new IllegalArgumentException("body: no position (expected: 8 bytes, not negative)");
+      switch (request) {
+        case Command command -> check(command);
+        case Close close -> check(close.session());
+        case Feed(_, long position) -> Arguments.check(position >= 0, "position", position, ">= 0");
+        case Query _, Watch _, Ping _, Locate _ -> {}
       }
-      consistency(request);
-      check(request.session(), request.kind() == Kind.CLOSE);
-      Exception invalid =
-          request.requestId().isEmpty() ? null : RequestId.validate(request.requestId());
-      return invalid == null ? null : failure(invalid);
+      return null;
     } catch (IllegalArgumentException e) {
       return failure(e);
     }
   }
 
   // Without disk space, reads succeed, and commands get the error that names the remedy.
-  private static boolean isServing(NodeStatus status) {
+  static boolean isServing(NodeStatus status) {
     return status.ready() || status.condition() == Condition.NO_DISK_SPACE;
   }
 
@@ -115,37 +116,37 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
     if (tooNew != null) {
       return Flux.just(tooNew);
     }
-    return switch (request.kind()) {
-      case PING, LOCATE -> Flux.just(located(NO_RESULT, false));
-      case COMMAND -> respond(command(request));
-      case QUERY -> respond(query(request));
-      case CLOSE -> respond(close(Objects.requireNonNull(request.session()).id()));
-      case WATCH ->
+    return switch (request) {
+      case Command command -> respond(command(command));
+      case Query query -> respond(query(query));
+      case Ping _, Locate _ -> Flux.just(located(NO_RESULT, false));
+      case Close close -> respond(close(close.session().id()));
+      case Watch watch ->
           codecs
-              .call(request.group(), () -> watchedQuery(request))
+              .call(request.group(), () -> watchedQuery(watch))
               .flatMapMany(this::watch)
               .onErrorResume(e -> Mono.just(failure(e)));
-      case FEED ->
-          whileServing(replica.pages(request.position()).map(ReplicaService::page))
+      case Feed feed ->
+          whileServing(replica.pages(feed.position(), true).map(ReplicaService::page))
               .onErrorResume(e -> Mono.just(failure(e)));
     };
   }
 
-  private static GroupResponse page(FeedPages.Page page) {
+  static GroupResponse page(FeedPages.Page page) {
     // The position of an empty page is only what the subscriber has claimed.
     long index = page.events().isEmpty() ? 0 : Positions.entryIndex(page.position());
     return new GroupResponse(Status.OK, false, page.events(), index, 0, null, page.position());
   }
 
   // A linearizable query sees the caller's commands, and cannot wait for an index that never comes.
-  private boolean isBehind(GroupRequest request) {
+  private boolean isBehind(Query request) {
     return replica.status().appliedIndex() < request.minIndex();
   }
 
   private Flux<GroupResponse> respond(Mono<GroupResponse> response) {
     return response
         .onErrorResume(e -> Mono.just(failure(e)))
-        .map(one -> located(one, one.isOk()))
+        .map(one -> located(one, ClientSession.showsState(one.status())))
         .flux();
   }
 
@@ -173,7 +174,7 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
 
   // ---- commands
 
-  private Mono<GroupResponse> command(GroupRequest request) {
+  private Mono<GroupResponse> command(Command request) {
     Codec<C> commands = replica.spec.codecs().commands();
     ByteString id = ByteString.copyFromUtf8(request.requestId());
     return codecs
@@ -192,7 +193,7 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
   }
 
   // A committed command that cannot be decoded would stop every replica.
-  private ByteString entryOf(Codec<C> commands, GroupRequest request) {
+  private ByteString entryOf(Codec<C> commands, Command request) {
     C command = decode(commands, request);
     ByteString entry;
     try {
@@ -208,8 +209,9 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
   }
 
   /** Returns the refusal of a request that this release could misread, or null. */
-  static @Nullable GroupResponse checkVersion(GroupRequest request, HostConfig config) {
-    if (request.applicationVersion() <= config.applicationVersion()) {
+  static @Nullable GroupResponse checkVersion(GroupRequest any, HostConfig config) {
+    if (!(any instanceof Encoded request)
+        || request.applicationVersion() <= config.applicationVersion()) {
       return null;
     }
     String problem =
@@ -240,16 +242,25 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
         .thenReturn(NO_RESULT);
   }
 
-  private static void check(@Nullable Session session, boolean required) {
-    if (session == null
-        ? required
-        : session.floor() < 1
-            || session.sequence() < session.floor()
-            || session.sequence() - session.floor() >= Session.WINDOW
-            // That floor closes a session.
-            || session.sequence() == Long.MAX_VALUE
-            || session.issuedAt() < 0
-            || session.after() < 0) {
+  private static void check(Command command) {
+    if (command.session() != null) {
+      check(command.session());
+    }
+    InvalidRequestIdException invalid =
+        command.requestId().isEmpty() ? null : RequestId.validate(command.requestId());
+    if (invalid != null) {
+      throw invalid;
+    }
+  }
+
+  private static void check(Session session) {
+    if (session.floor() < 1
+        || session.sequence() < session.floor()
+        || session.sequence() - session.floor() >= Session.WINDOW
+        // That floor closes a session.
+        || session.sequence() == Long.MAX_VALUE
+        || session.issuedAt() < 0
+        || session.after() < 0) {
       throw new IllegalArgumentException(
           "session: %s (expected: 1 <= floor <= sequence < floor + %d, an index, and after >= 0)"
               .formatted(session, Session.WINDOW));
@@ -268,7 +279,7 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
 
   // ---- queries
 
-  private Mono<GroupResponse> query(GroupRequest request) {
+  private Mono<GroupResponse> query(Query request) {
     // It is decoded where it runs, which saves a hand-off.
     Function<S, GroupResponse> query =
         machine -> positioned(request, decodeQuery(replica.spec.codecs(), request).apply(machine));
@@ -277,50 +288,36 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
     if (isBehind(request)) {
       return read.apply(ReadConsistency.LINEARIZABLE);
     }
-    long maxAge = maxAgeNanos(request);
-    return maxAge < 0 ? read.apply(consistency(request)) : replica.freshness.read(maxAge, read);
+    return switch (request.consistency()) {
+      case Level.LINEARIZABLE, Level.POSITIONED -> read.apply(ReadConsistency.LINEARIZABLE);
+      case Level.LEASE -> read.apply(ReadConsistency.LEASE);
+      case Level.STALE -> read.apply(ReadConsistency.STALE);
+      case MaxAge age -> replica.freshness.read(nanos(age), read);
+    };
   }
 
   // On the apply thread. Only on request, because a client of release 0.1.0 would misread it.
-  private GroupResponse positioned(GroupRequest request, GroupResponse result) {
-    if (!result.isOk() || !request.consistency().equals(POSITIONED)) {
+  private GroupResponse positioned(Query request, GroupResponse result) {
+    if (!result.isOk() || request.consistency() != Level.POSITIONED) {
       return result;
     }
     long position = replica.lifecycle.applier.statePosition();
     return new GroupResponse(Status.OK, false, result.body(), 0, 0, null, position);
   }
 
-  /** Returns the max age of a stale query, or -1 if it has none. */
-  private static long maxAgeNanos(GroupRequest request) {
-    if (!request.consistency().endsWith("ms")) {
-      return -1;
-    }
-    Matcher age = MAX_AGE.matcher(request.consistency());
-    return age.matches() ? TimeUnit.MILLISECONDS.toNanos(Long.parseLong(age.group(1))) : -1;
-  }
-
-  private static ReadConsistency consistency(GroupRequest request) {
-    return switch (maxAgeNanos(request) < 0 ? request.consistency() : "stale") {
-      case "", "linearizable", POSITIONED -> ReadConsistency.LINEARIZABLE;
-      case "lease" -> ReadConsistency.LEASE;
-      case "stale" -> ReadConsistency.STALE;
-      default ->
-          throw new IllegalArgumentException(
-              "consistency: "
-                  + request.consistency()
-                  + " (expected: linearizable, positioned, lease, stale, or one like stale-500ms)");
-    };
+  private static long nanos(MaxAge age) {
+    return TimeUnit.MILLISECONDS.toNanos(age.millis());
   }
 
   // The port charges a watch for its body. Large queries that stayed decoded could fill the heap.
-  private Function<S, GroupResponse> watchedQuery(GroupRequest request) {
+  private Function<S, GroupResponse> watchedQuery(Watch request) {
     return request.body().size() <= MAX_DECODED_WATCH_BYTES
         ? decodeQuery(replica.spec.codecs(), request)
         : machine -> decodeQuery(replica.spec.codecs(), request).apply(machine);
   }
 
   private <Q, V extends @Nullable Object> Function<S, GroupResponse> decodeQuery(
-      Codecs<C, R, Q, V> types, GroupRequest request) {
+      Codecs<C, R, Q, V> types, Encoded request) {
     Q query = decode(types.queries(), request);
     Kind kind = request.kind();
     return machine -> run(machine, query, types.values(), kind);
@@ -345,7 +342,8 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
 
   private Flux<GroupResponse> watch(Function<S, GroupResponse> query) {
     // No operator may prefetch, because the value that it holds would not be charged to any budget.
-    return whileServing(replica.watchDirectly(query.andThen(Watched::new)).map(Watched::take));
+    Function<S, Watched> indexed = machine -> new Watched(located(query.apply(machine), true));
+    return whileServing(replica.watchDirectly(indexed).map(Watched::take));
   }
 
   private Flux<GroupResponse> whileServing(Flux<GroupResponse> stream) {
@@ -391,17 +389,17 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
   // ---- codecs and errors
 
   /** Returns a request's command or query. Called on an apply thread. */
-  static Object decode(Codecs<?, ?, ?, ?> types, GroupRequest request) {
+  static Object decode(Codecs<?, ?, ?, ?> types, Encoded request) {
     return decode(codecOf(types, request), request);
   }
 
   /** Refuses a remote client's request that would take too long to decode. */
-  static void checkClientSize(Codecs<?, ?, ?, ?> types, GroupRequest request) {
+  static void checkClientSize(Codecs<?, ?, ?, ?> types, Encoded request) {
     int max = codecOf(types, request).maxRequestBytes();
     checkSize(request, request.body(), "the codec's maxRequestBytes", max);
   }
 
-  private static void checkSize(GroupRequest request, ByteString body, String setting, int max) {
+  private static void checkSize(Encoded request, ByteString body, String setting, int max) {
     if (body.size() > max) {
       throw new CommandTooLargeException(
           "%s: %d bytes (expected: at most %s, %d)"
@@ -409,12 +407,12 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
     }
   }
 
-  private static Codec<?> codecOf(Codecs<?, ?, ?, ?> types, GroupRequest request) {
-    return request.kind() == Kind.COMMAND ? types.commands() : types.queries();
+  private static Codec<?> codecOf(Codecs<?, ?, ?, ?> types, Encoded request) {
+    return request instanceof Command ? types.commands() : types.queries();
   }
 
   /** Runs a codec on a request's body. Whatever it throws makes the request invalid. */
-  private static <T> T decode(Codec<T> codec, GroupRequest request) {
+  private static <T> T decode(Codec<T> codec, Encoded request) {
     T value;
     int needed;
     try {
@@ -433,8 +431,8 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
     return value;
   }
 
-  private static String noun(GroupRequest request) {
-    return request.kind() == Kind.COMMAND ? "command" : "query";
+  private static String noun(Encoded request) {
+    return request instanceof Command ? "command" : "query";
   }
 
   static GroupResponse failure(Throwable error) {

@@ -57,7 +57,7 @@ public final class CallerSessions {
   /** The sessions of one owner, which has at least one. */
   private static final class Owner {
     // In the order of their last use. A lookup on one member must not change it.
-    final Map<Long, Session> sessions = new LinkedHashMap<>();
+    final Map<Long, Session> sessions = LinkedHashMap.newLinkedHashMap(1);
     // The last index at which one of its evicted sessions was used.
     long evictedThrough;
 

@@ -3,6 +3,7 @@
 package io.raftwire.raft.node.internal.session;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.internal.Digests;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
 import java.util.ArrayDeque;

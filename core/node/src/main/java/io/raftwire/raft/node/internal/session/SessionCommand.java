@@ -5,11 +5,13 @@ package io.raftwire.raft.node.internal.session;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftwire.group.GroupRequest.Session;
 import io.raftwire.internal.Varints;
 import io.raftwire.raft.client.internal.RequestId;
 import io.raftwire.raft.node.Positions;
+import io.raftwire.raft.node.internal.proto.LeaderEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -87,6 +89,11 @@ public record SessionCommand(
   private static final byte MIN_VERSION = 8;
   private static final byte VERSION = 10;
   private static final byte CALLER_VERSION = 11;
+  // Like VERSION, for an entry of the leader that no member may ignore.
+  private static final byte MAX_VERSION = 12;
+
+  // A command that was issued before any index counts as expired.
+  private static final long OF_LEADER = -1;
 
   // Larger commands are not copied into an entry, and have one of their own.
   private static final int MAX_COPY_BYTES = 4096;
@@ -94,6 +101,34 @@ public record SessionCommand(
   private static final int MAX_VIEW_COPY_BYTES = 1 << 20;
   // Beyond this size, the cost of an entry no longer matters.
   private static final int MAX_SHARED_BYTES = 64 << 10;
+
+  /**
+   * Returns the data of an entry that the leader adds on its own. It has the form of an expired
+   * command without a session, which every release filters without any effect.
+   *
+   * @param optional if false, a release that does not know such entries stops at it instead
+   */
+  public static ByteString ofLeader(ByteString content, boolean optional) {
+    ByteString data =
+        new SessionCommand(0, 0, 0, OF_LEADER, 1, ByteString.EMPTY, 0, null, content).encode();
+    return optional
+        ? data
+        : ByteString.copyFrom(new byte[] {MAX_VERSION}).concat(data.substring(1));
+  }
+
+  /** Returns whether this is {@link #ofLeader}, so that its command is a {@code LeaderEntry}. */
+  public boolean isOfLeader() {
+    return issuedAt == OF_LEADER && session == 0;
+  }
+
+  /** Returns the content of an entry that {@link #isOfLeader}. */
+  public LeaderEntry leaderEntry() {
+    try {
+      return LeaderEntry.parseFrom(command);
+    } catch (InvalidProtocolBufferException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
 
   public ByteString encode() {
     boolean copy = command.size() <= MAX_COPY_BYTES;
@@ -199,7 +234,7 @@ public record SessionCommand(
   // It stops before the command's bytes.
   private static SessionCommand read(CodedInputStream in, ByteString data) throws IOException {
     byte version = in.readRawByte();
-    if (version < MIN_VERSION || version > CALLER_VERSION) {
+    if (version < MIN_VERSION || version > MAX_VERSION) {
       throw new IOException("an unknown version");
     }
     long session = in.readFixed64();
@@ -244,6 +279,6 @@ public record SessionCommand(
   public static String describeVersion(ByteString data) {
     return "format version %d (expected: %d to %d)"
         .formatted(
-            data.isEmpty() ? 0 : Byte.toUnsignedInt(data.byteAt(0)), MIN_VERSION, CALLER_VERSION);
+            data.isEmpty() ? 0 : Byte.toUnsignedInt(data.byteAt(0)), MIN_VERSION, MAX_VERSION);
   }
 }

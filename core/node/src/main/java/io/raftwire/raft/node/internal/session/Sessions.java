@@ -3,6 +3,7 @@
 package io.raftwire.raft.node.internal.session;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.internal.Digests;
 import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.proto.SessionRecord;
@@ -50,7 +51,7 @@ public final class Sessions {
   private final CallerSessions callers;
   private final RequestIds requests;
   // In the order of their last use.
-  private final LinkedHashMap<Long, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
+  private final LinkedHashMap<Long, Session> sessions = new LinkedHashMap<>(2, 0.75f, true);
   // The last one of the sessions, which is never evicted. Most commands are of that one.
   private @Nullable Session latest;
   private long evictedThrough;

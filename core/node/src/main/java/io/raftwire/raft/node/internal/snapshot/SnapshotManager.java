@@ -9,6 +9,8 @@ import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.SerialTasks;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.internal.rules.CatchUpEntries;
+import io.raftwire.raft.node.NodeStatus.Condition;
+import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.SnapshotInfo;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.apply.Applier;
@@ -23,6 +25,7 @@ import io.raftwire.raft.node.internal.proto.Notice;
 import io.raftwire.raft.node.internal.runtime.NodeContext;
 import io.raftwire.raft.node.internal.runtime.Volume;
 import io.raftwire.raft.node.internal.snapshot.SnapshotReplicator.Turn;
+import io.raftwire.raft.node.internal.startup.LogStart;
 import io.raftwire.raft.node.internal.startup.Recovery;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.NodeRecorder;
@@ -93,7 +96,6 @@ public final class SnapshotManager {
   private final SnapshotSpace space;
   private final Volume volume;
   private final long storedIndex;
-  // A member that received this entry would fail at it, so it is compacted as soon as possible.
   private final long skippedIndex;
   // In the order in which they can be served, so that a call looks only at the first.
   private final Queue<Wanted> wanted =
@@ -181,12 +183,17 @@ public final class SnapshotManager {
     return latest.getMetadata().getIndex();
   }
 
+  private boolean hasDispatched() {
+    return !LogStart.isMark(latest) || state.dispatchedIndex > latestIndex();
+  }
+
   /** Returns whether no snapshot is in progress or waits for a retry. */
   public boolean isIdle() {
     return !inProgress
         && !deletingCopy
         && retries.failures + dataRetries.failures == 0
         && !hasUnusedCopy()
+        && !mustDiscardLog()
         && wanted.isEmpty()
         && sender.isIdle()
         && installing.isEmpty();
@@ -284,7 +291,7 @@ public final class SnapshotManager {
       deleteUnused();
     }
     // While a durable state machine is ahead of the replay, its state matches no dispatched index.
-    boolean possible = state.dispatchedIndex >= Math.max(1, storedIndex) && retries.isOver();
+    boolean possible = hasDispatched() && state.dispatchedIndex >= storedIndex && retries.isOver();
     long entriesSince = state.dispatchedIndex - latestIndex();
     if (inProgress) {
       if (node.now() - warnAt >= 0) {
@@ -329,13 +336,30 @@ public final class SnapshotManager {
     boolean counted =
         Math.max(entriesSince, commandsSince) >= node.settings().snapshotCount()
             && node.now() - countsFrom >= 0;
-    return counted
-        || (entriesSince > 0 && (shrinks || repeats || bytesSince >= volume.logLimit() / 8))
-        || (latestIndex() < skippedIndex && skippedIndex <= state.dispatchedIndex)
+    boolean routine = counted || (entriesSince > 0 && bytesSince >= volume.logLimit() / 8);
+    // After a rollback, a replay of the log gives the right state, unless a snapshot has replaced
+    // it.
+    boolean keepsLog = !applier.isDurable() && applier.check().condition() != Condition.READY;
+    return (routine && !keepsLog)
+        || (entriesSince > 0 && (shrinks || repeats))
+        || mustDiscardLog()
         || onFinalCheckpoint != null;
   }
 
+  /** Returns the last entry that a member must not receive, since it would then fail or differ. */
+  private long unrepeatableIndex() {
+    return Math.max(skippedIndex, Positions.entryIndex(applier.check().acceptedPosition()));
+  }
+
+  private boolean mustDiscardLog() {
+    long index = unrepeatableIndex();
+    return latestIndex() < index && index <= state.dispatchedIndex;
+  }
+
   private Turn turn() {
+    if (applier.check().condition() == Condition.STATE_DIFFERS) {
+      return Turn.NEVER;
+    }
     // A writer that keeps failing must not hold a permit against the transfers of other groups.
     if (!space.copiesStore() || retries.failures + dataRetries.failures > 0) {
       return Turn.AFTER_SNAPSHOT;
@@ -389,8 +413,12 @@ public final class SnapshotManager {
   }
 
   private void serveFromLatest() {
+    RequestException refusal = applier.check().refusal(false);
+    if (refusal != null) {
+      wanted.forEach(one -> one.request().fail(refusal));
+    }
     boolean hasData = directory.hasData(latestIndex());
-    boolean empty = Math.max(storedIndex, state.dispatchedIndex) == 0;
+    boolean empty = storedIndex == 0 && !hasDispatched();
     for (Wanted one; (one = wanted.peek()) != null; wanted.remove()) {
       if (one.request().isDone()) {
         continue;
@@ -511,7 +539,8 @@ public final class SnapshotManager {
       keepFrom = Math.min(keepFrom, clusterMode.retainLogFrom());
       keepFrom = Math.min(keepFrom, applier.feed().firstNeededEntry(index));
     }
-    keepFrom = Math.max(keepFrom, skippedIndex <= index ? skippedIndex + 1 : 1);
+    long unrepeatable = unrepeatableIndex();
+    keepFrom = Math.max(keepFrom, unrepeatable <= index ? unrepeatable + 1 : 1);
     applier.feed().forgetBefore(keepFrom);
     compacting = true;
     // A follower whose entries are held back would otherwise need the snapshot.

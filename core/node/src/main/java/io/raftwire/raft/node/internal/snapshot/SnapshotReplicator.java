@@ -58,7 +58,9 @@ public final class SnapshotReplicator {
     AFTER_SNAPSHOT,
     BEFORE_SNAPSHOT,
     /** Also before the snapshot, and only one such transfer of a host runs at a time. */
-    EXCLUSIVE
+    EXCLUSIVE,
+    /** This member's state differs from a majority's. */
+    NEVER
   }
 
   private record Transfer(long index, AtomicLong bytes, long startedAt) {}
@@ -181,7 +183,8 @@ public final class SnapshotReplicator {
     if (message == null) {
       return true;
     }
-    boolean obsolete = !state.isLeader() || message.getTerm() != state.term || !isMember(to);
+    boolean obsolete =
+        !state.isLeader() || message.getTerm() != state.term || !isMember(to) || turn == Turn.NEVER;
     if (obsolete) {
       recipient.waiting = null;
       state.raft.reportSnapshot(to, false);

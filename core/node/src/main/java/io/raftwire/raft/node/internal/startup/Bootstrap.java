@@ -258,6 +258,7 @@ public final class Bootstrap {
     if (founders.isEmpty() || !founders.equals(previous)) {
       return founders.isEmpty() || !previous.isEmpty() ? Mono.empty() : round(founders);
     }
+    boolean allSkip = replies.stream().allMatch(reply -> reply.hello().getSkipsIndexes());
     return livingContacts(replies)
         .doOnNext(
             living ->
@@ -266,7 +267,10 @@ public final class Bootstrap {
                         .formatted(living.cluster(), living.from())))
         .then(
             Mono.defer(
-                () -> foundings.isEmpty() ? Mono.empty() : found(clusterId(founders), founders)));
+                () ->
+                    foundings.isEmpty()
+                        ? Mono.empty()
+                        : found(clusterId(founders), founders, allSkip)));
   }
 
   /**
@@ -422,8 +426,8 @@ public final class Bootstrap {
     return hash == 0 ? 1 : hash;
   }
 
-  private Mono<KnownUrls> found(ClusterId cluster, List<Member> founders) {
-    return admit(cluster, founders, StoredGroup.newBuilder());
+  private Mono<KnownUrls> found(ClusterId cluster, List<Member> founders, boolean skipsIndexes) {
+    return admit(cluster, founders, StoredGroup.newBuilder().setSkipsIndexes(skipsIndexes));
   }
 
   private Mono<KnownUrls> admit(
@@ -451,7 +455,10 @@ public final class Bootstrap {
           .anyMatch(
               one ->
                   one.getId() == self.getId() && one.getDirectoryId() == self.getDirectoryId())) {
-        return found(reply.cluster(), founders.stream().map(NativeMemberFormat::toMember).toList());
+        return found(
+            reply.cluster(),
+            founders.stream().map(NativeMemberFormat::toMember).toList(),
+            reply.hello().getSkipsIndexes());
       }
     }
     finishFoundings(null);
@@ -525,7 +532,11 @@ public final class Bootstrap {
         .forEach((id, member) -> urls.put(id, member.urls()));
     // The cluster would otherwise forget a force once its survivors have been replaced.
     return identity
-        .admit(cluster, StoredGroup.newBuilder().setEnded(contact.hello().getEnded()))
+        .admit(
+            cluster,
+            StoredGroup.newBuilder()
+                .setEnded(contact.hello().getEnded())
+                .setSkipsIndexes(contact.hello().getSkipsIndexes()))
         .doOnSuccess(
             done -> log.atLevel(node.routine()).log("{}: joined cluster {}", node, cluster))
         .thenReturn(new KnownUrls(urls, response.getTicket().getConfigIndex()));

@@ -7,6 +7,7 @@ import io.raftwire.RaftwireException;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.apply.Applier;
+import io.raftwire.raft.node.internal.apply.Item;
 import io.raftwire.raft.node.internal.apply.Items;
 import io.raftwire.raft.node.internal.concurrent.Isolation;
 import io.raftwire.raft.node.internal.foreign.ClusterMode;
@@ -36,13 +37,6 @@ import reactor.core.publisher.MonoSink;
  */
 public final class IndexJump {
 
-  // More entries than the former cluster can be expected to have added.
-  private static final long MIN_JUMP = 1L << 32;
-
-  // Two clusters from the same data are this far apart at most. Positions stay below 2^53, and so
-  // are exact in JavaScript, for at least 60 jumps.
-  private static final long SPREAD = 1L << 37;
-
   private static final int PAGE_BYTES = 256 << 10;
 
   private static final Items ITEMS =
@@ -62,11 +56,6 @@ public final class IndexJump {
     this.snapshots = recovered.snapshots();
     this.nextIndex = log.snapshot().orElseThrow().getMetadata().getIndex() + 1;
     this.members = recovered.members();
-  }
-
-  /** Returns the index of a new cluster's first snapshot. Its id is the source of randomness. */
-  static long after(long lastIndex, ClusterId cluster) {
-    return lastIndex + MIN_JUMP + Math.floorMod(cluster.value(), SPREAD);
   }
 
   /** Replaces a log with a snapshot whose files are durable; blocks. */
@@ -90,7 +79,7 @@ public final class IndexJump {
   public Mono<Long> saveSnapshot(ClusterId cluster) {
     return Mono.defer(() -> nextIndex <= log.lastIndex() ? applyPage() : Mono.empty())
         .repeat(() -> nextIndex <= log.lastIndex())
-        .then(Mono.create(sink -> capture(after(log.lastIndex(), cluster), sink)));
+        .then(Mono.create(sink -> capture(LogStart.after(log.lastIndex(), cluster), sink)));
   }
 
   /** Replaces the log with the saved snapshot. A start after a crash before that deletes it. */
@@ -111,8 +100,8 @@ public final class IndexJump {
     }
   }
 
-  private List<Applier.Item> nextPage() {
-    List<Applier.Item> items = new ArrayList<>();
+  private List<Item> nextPage() {
+    List<Item> items = new ArrayList<>();
     for (Entry entry : log.entries(nextIndex, log.lastIndex() + 1, PAGE_BYTES)) {
       if (entry.getType() != EntryType.EntryNormal) {
         members = Recovery.after(NativeMemberFormat.INSTANCE, entry, members);

@@ -39,12 +39,10 @@ public final class LocalIdentity {
   /** The cluster id of a replica that has neither founded nor joined a cluster yet. */
   public static final ClusterId NO_CLUSTER = ClusterId.of(0);
 
-  private record State(Identity identity, StoredGroup stored) {}
-
   private final NodeContext node;
   private final LogWriter writer;
   private final GroupLog storage;
-  private volatile State state;
+  private volatile Identity current;
   private volatile boolean closed;
 
   /**
@@ -76,7 +74,7 @@ public final class LocalIdentity {
       // node.
       identity = claim(Objects.requireNonNullElse(fixed, NO_CLUSTER));
     }
-    state = new State(identity, stored(identity));
+    current = identity;
     node.ownId().set(identity.member());
     String name = stored().getClusterName();
     String configured = node.settings().clusterName();
@@ -115,16 +113,17 @@ public final class LocalIdentity {
     }
   }
 
+  /** Parses the record anew, because a host would otherwise keep it twice for each replica. */
   public StoredGroup stored() {
-    return state.stored();
+    return stored(current);
   }
 
   public boolean isAdmitted() {
-    return state.identity().isAdmitted();
+    return current.isAdmitted();
   }
 
   public ClusterId cluster() {
-    return state.identity().cluster();
+    return current.cluster();
   }
 
   /** Returns the members that have founded the cluster; none unless this is one of them. */
@@ -134,7 +133,7 @@ public final class LocalIdentity {
 
   /** Returns this member as it presents itself to the others. */
   public MemberRecord self() {
-    return self(state.identity());
+    return self(current);
   }
 
   private MemberRecord self(Identity identity) {
@@ -162,18 +161,20 @@ public final class LocalIdentity {
 
   /** Returns the response to a hello, in which the cluster id and the rest belong together. */
   public ControlResponse.Builder describe() {
-    State now = state;
+    Identity now = current;
+    StoredGroup stored = stored(now);
     String name = node.settings().clusterName();
     return ControlResponse.newBuilder()
         .setStatus(ControlResponse.Status.DONE)
-        .setClusterId(now.identity().cluster().value())
+        .setClusterId(now.cluster().value())
         .setHello(
             HelloResponse.newBuilder()
-                .setMember(self(now.identity()))
+                .setMember(self(now))
                 .setClusterName(name)
-                .setBackupId(now.stored().getBackupId())
-                .setEnded(now.stored().getEnded())
-                .addAllFounders(now.stored().getFoundersList()));
+                .setBackupId(stored.getBackupId())
+                .setEnded(stored.getEnded())
+                .setSkipsIndexes(!now.isAdmitted() || stored.getSkipsIndexes())
+                .addAllFounders(stored.getFoundersList()));
   }
 
   /** Enters a cluster, or updates what is stored about it. */
@@ -213,7 +214,7 @@ public final class LocalIdentity {
         .publishOn(node.scheduler(Environment.Pool.RAFT))
         .doOnSuccess(
             done -> {
-              state = new State(next, stored);
+              current = next;
               node.ownId().set(id);
             });
   }

@@ -69,10 +69,13 @@ public final class Recovery {
     SnapshotDirectory snapshots = directory.snapshots(node.group());
     Snapshot snapshot = log.snapshot().orElseThrow();
     long snapshotIndex = snapshot.getMetadata().getIndex();
-    Members members = snapshotIndex == 0 ? Members.NONE : clusterMode.memberFormat().read(snapshot);
+    boolean initial = LogStart.isMark(snapshot);
+    Members members = initial ? Members.NONE : clusterMode.memberFormat().read(snapshot);
 
     long stored = applier.open(node.stateDirectory().apply(node.id()));
-    long logged = Positions.of(log.lastIndex());
+    // A store with a position from before the log's start has outlived another cluster's log.
+    long logged =
+        initial && stored <= Positions.of(snapshotIndex) ? 0 : Positions.of(log.lastIndex());
     if (Long.compareUnsigned(stored, logged) > 0) {
       node.probe("STORE_AHEAD_OF_LOG", true);
       throw node.refusal(
@@ -87,7 +90,12 @@ public final class Recovery {
           "the store has the command at position %d, so its skip is withdrawn; start this member again unless other members have skipped it, and otherwise replace it"
               .formatted(stored));
     }
-    if (snapshotIndex > 0) {
+    if (clusterMode.isNative()) {
+      applier.joinComparisons(snapshots);
+    }
+    if (initial) {
+      applier.beginAfter(snapshotIndex);
+    } else {
       long needed = applier.loadHeader(snapshots, snapshotIndex);
       // A backup replaces whatever the store has.
       boolean founding =
@@ -212,7 +220,7 @@ public final class Recovery {
   public static Members lastMembers(GroupLog log, MemberFormat format) {
     Snapshot snapshot = log.snapshot().orElseThrow();
     long index = snapshot.getMetadata().getIndex();
-    Members members = index == 0 ? Members.NONE : format.read(snapshot);
+    Members members = LogStart.isMark(snapshot) ? Members.NONE : format.read(snapshot);
     while (++index <= log.lastIndex()) {
       if (log.hasConfChange(index, index + 1, 0)) {
         members = after(format, log.entries(index, index + 1, 0).get(0), members);

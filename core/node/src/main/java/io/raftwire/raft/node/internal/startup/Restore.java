@@ -47,7 +47,7 @@ public final class Restore {
     StoredGroup.Builder describe(ClusterId cluster) {
       return StoredGroup.newBuilder()
           .setBackupId(file.id())
-          .setBackupIndex(section == null ? 0 : IndexJump.after(section.index(), cluster))
+          .setBackupIndex(section == null ? 0 : LogStart.after(section.index(), cluster))
           .setBackupReplicas(section == null ? 0 : section.replicas());
     }
   }

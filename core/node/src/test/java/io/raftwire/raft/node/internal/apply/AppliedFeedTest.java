@@ -107,7 +107,7 @@ class AppliedFeedTest {
     afterFlush.forEach(Runnable::run);
     runTasks();
 
-    assertThat(received).containsExactly(new Applied<>(2000, 3, time, Optional.of("b"), "B"));
+    assertThat(received).containsExactly(new Applied<>(2000, 3, time, 0, Optional.of("b"), "B"));
   }
 
   @Test

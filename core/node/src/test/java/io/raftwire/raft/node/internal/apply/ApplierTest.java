@@ -5,8 +5,8 @@ package io.raftwire.raft.node.internal.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.group.FeedEvent;
 import io.raftwire.group.GroupRequest;
+import io.raftwire.internal.Digests;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.Wakeups;
 import io.raftwire.raft.CompactedException;
@@ -31,7 +31,6 @@ import io.raftwire.raft.node.internal.runtime.ApplyPace;
 import io.raftwire.raft.node.internal.runtime.ApplyPaces;
 import io.raftwire.raft.node.internal.runtime.HostMemory;
 import io.raftwire.raft.node.internal.runtime.NodeContext;
-import io.raftwire.raft.node.internal.session.Digests;
 import io.raftwire.raft.node.internal.session.LocalCommand;
 import io.raftwire.raft.node.internal.session.Outcome;
 import io.raftwire.raft.node.internal.session.SessionBudget;
@@ -68,6 +67,7 @@ import org.slf4j.Logger;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 import reactor.test.subscriber.TestSubscriber;
 
 /**
@@ -202,7 +202,7 @@ class ApplierTest {
   }
 
   @Test
-  void theCountOmitsWhatAForceHasReplayed() {
+  void theCountOmitsWhatAForceHasReplayed() throws IOException {
     apply("a+b+c");
 
     applier.resumeAfter(1, 0, skips);
@@ -220,8 +220,8 @@ class ApplierTest {
 
     assertThat(live.getReceivedOnNext())
         .containsExactly(
-            new Applied<>(1000, TERM, Instant.EPOCH, Optional.of("a"), "A"),
-            new Applied<>(4000, TERM, Instant.ofEpochMilli(5), Optional.empty(), null));
+            new Applied<>(1000, TERM, Instant.EPOCH, 0, Optional.of("a"), "A"),
+            new Applied<>(4000, TERM, Instant.ofEpochMilli(5), 0, Optional.empty(), null));
   }
 
   /** A queue holds 4 MiB, and each result is as large as its command. */
@@ -456,7 +456,7 @@ class ApplierTest {
     deadline = Optional.of(Instant.ofEpochMilli(5));
     within.put("deadline", () -> deadline = deadline.map(time -> time.plusMillis(step)));
 
-    assertThat(warningsOf(Applier.class, () -> submit("!999 ".repeat(firings).trim())))
+    assertThat(warningsOf(DeadlineFirings.class, () -> submit("!999 ".repeat(firings).trim())))
         .hasSize(warnings);
   }
 
@@ -643,7 +643,7 @@ class ApplierTest {
     ByteString command = ByteString.copyFromUtf8("a");
     SessionCommand envelope = new SessionCommand(1, 1, 1, 0, 9, id, 0, null, command);
     Entry entry = Entry.newBuilder().setIndex(1).setTerm(TERM).build();
-    applier.apply(List.of(new Applier.Command(entry, 1000, 0, envelope, null)), done -> {});
+    applier.apply(List.of(new Item.Command(entry, 1000, 0, envelope, null)), done -> {});
     run();
 
     TestSubscriber<OutcomeRecord> found =
@@ -684,7 +684,7 @@ class ApplierTest {
 
     assertThat(readLog(1001).getReceivedOnNext())
         .containsExactly(
-            new Applied<>(2000, TERM, Instant.ofEpochMilli(7), Optional.of("b"), null));
+            new Applied<>(2000, TERM, Instant.ofEpochMilli(7), 0, Optional.of("b"), null));
   }
 
   @Test
@@ -793,7 +793,7 @@ class ApplierTest {
             new SessionBudget(node, memory, new LogLimiter()),
             pace,
             hasSessions,
-            new Applier.Application<>(
+            new UserCode<>(
                 machine,
                 Codec.STRING,
                 Codec.of(ApplierTest::encodeResult, ByteString::toStringUtf8)),
@@ -814,20 +814,20 @@ class ApplierTest {
     return ByteString.copyFromUtf8(result);
   }
 
-  private List<Applier.Item> items(String words) {
-    List<Applier.Item> items = new ArrayList<>();
+  private List<Item> items(String words) {
+    List<Item> items = new ArrayList<>();
     for (String word : words.split(" ", -1)) {
       Entry.Builder entry = Entry.newBuilder().setIndex(log.size() + 1).setTerm(TERM);
       if (word.equals("-")) {
         items.add(
-            new Applier.RaftEntry(entry.build(), Members.NONE, () -> events.add("entryApplied")));
+            new Item.RaftEntry(entry.build(), Members.NONE, () -> events.add("entryApplied")));
       } else if (word.startsWith("!") || word.startsWith("=")) {
         long millis = Long.parseLong(word.substring(1));
         entry.setData(
             word.startsWith("!")
                 ? Timestamps.add(millis, ByteString.EMPTY)
                 : Timestamps.reset(millis));
-        items.add(new Applier.Deadline(entry.build()));
+        items.add(new Item.Deadline(entry.build()));
       } else {
         String[] commands = word.split("[+]", -1);
         long position = Positions.of(entry.getIndex()) - commands.length;
@@ -840,7 +840,7 @@ class ApplierTest {
           entry.setData(entry.getData().concat(envelope.encode()));
           long millis = parts.length > 1 ? Long.parseLong(parts[1]) : 0;
           Proposal local = command.startsWith("*") ? new Proposal(parts[0]) : null;
-          items.add(new Applier.Command(entry.build(), ++position, millis, envelope, local));
+          items.add(new Item.Command(entry.build(), ++position, millis, envelope, local));
         }
       }
       log.add(entry.build());
@@ -897,11 +897,10 @@ class ApplierTest {
     applier.pages().open(source, memory.feeds().share());
     TestSubscriber<Applied<String, @Nullable Void>> reader =
         subscribe(
-            applier
-                .pages()
-                .from(position)
-                .concatMapIterable(page -> FeedEvent.decode(page.events()))
-                .map(event -> Feeds.decode(event, Codec.STRING)));
+            Feeds.events(
+                applier.pages().from(position, true).map(FeedPages.Page::events),
+                Codec.STRING,
+                Schedulers.immediate()));
     run();
     return reader;
   }

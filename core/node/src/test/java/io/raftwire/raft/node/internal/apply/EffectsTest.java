@@ -187,7 +187,7 @@ class EffectsTest {
         Instant time = Instant.ofEpochMilli(millis);
         effects.mark(position, time, 1);
         ByteString command = hasCommands ? ByteString.copyFromUtf8("" + each) : null;
-        calls.add(new FeedEvent(position, 1, millis, command));
+        calls.add(new FeedEvent(position, 1, millis, 0, command));
       }
       effects.passed(position);
     }

@@ -152,7 +152,7 @@ class SupervisedEnvironmentTest implements Environment {
 
     time.advanceTimeBy(Duration.ofSeconds(2));
 
-    assertThat(resultsWorkers).containsExactly(1, 65);
+    assertThat(resultsWorkers).containsExactly(1, 129);
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.raftwire.raft.node.internal.NodeContexts;
 import io.raftwire.raft.node.internal.TestPeers;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.apply.Applier;
+import io.raftwire.raft.node.internal.apply.UserCode;
 import io.raftwire.raft.node.internal.log.Divergence;
 import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
@@ -227,7 +228,7 @@ class LeaderContactTest {
         new SessionBudget(replica.node, memory, new LogLimiter()),
         new RunningGroups().pace(),
         true,
-        new Applier.Application<>(machine, Codec.LONG, Codec.LONG),
+        new UserCode<>(machine, Codec.LONG, Codec.LONG),
         Mono.never(),
         Throwable::printStackTrace);
   }

@@ -11,6 +11,7 @@ import io.raftwire.raft.internal.event.RaftEvent;
 import io.raftwire.raft.internal.rules.Pace;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
+import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.NodeStatus.Condition;
 import io.raftwire.raft.node.internal.LoggedLines;
 import io.raftwire.raft.node.internal.TestReplica;
@@ -410,7 +411,8 @@ class LeadershipTest {
             state,
             peers,
             health,
-            contact);
+            contact,
+            () -> NodeStatus.Condition.READY);
     host.groups.markStarted();
     host.monitor.start(host.transport);
     host.report(2, "");

@@ -58,7 +58,7 @@ class ReconfigurationTest {
           id -> false,
           id -> cluster.restoring.contains(id) ? 0 : cluster.configIndex,
           member -> cluster.dial,
-          ControlResponse::newBuilder);
+          (_, _) -> ControlResponse.newBuilder());
   // What the leader has proposed or started.
   private final List<String> steps = new ArrayList<>();
 

@@ -13,6 +13,7 @@ import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.NodeContexts;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.apply.Applier;
+import io.raftwire.raft.node.internal.apply.UserCode;
 import io.raftwire.raft.node.internal.concurrent.SupervisedEnvironment;
 import io.raftwire.raft.node.internal.peers.HostTransport;
 import io.raftwire.raft.node.internal.proto.MemberReport;
@@ -154,7 +155,7 @@ public final class ManualHost implements Environment {
         new SessionBudget(node, memory, new LogLimiter()),
         groups.pace(),
         true,
-        new Applier.Application<>(machine, Codec.LONG, Codec.LONG),
+        new UserCode<>(machine, Codec.LONG, Codec.LONG),
         Mono.never(),
         failures::add);
   }

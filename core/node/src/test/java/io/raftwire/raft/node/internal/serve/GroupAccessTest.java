@@ -19,6 +19,7 @@ import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.node.internal.lifecycle.ScriptedReplica;
 import io.raftwire.raft.node.internal.lifecycle.ScriptedReplica.Call;
+import io.raftwire.testkit.GroupRequests;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -105,7 +106,7 @@ class GroupAccessTest {
     assertThat(status(access.serveHost(request(Kind.COMMAND, 0)))).isEqualTo(Status.OK);
     assertThat(status(access.serveHost(request(Kind.PING, 1)))).isEqualTo(Status.OK);
     assertThat(status(access.serveHost(request(Kind.COMMAND, 1)))).isEqualTo(Status.NOT_RUNNING);
-    assertThat(status(access.serveHost(GroupRequest.of(Kind.CLOSE, 0, ByteString.EMPTY))))
+    assertThat(status(access.serveHost(new GroupRequest.Feed(GroupRequest.Head.of(0), -1))))
         .isEqualTo(Status.INVALID);
 
     replica.call(replica.node().kill());
@@ -260,7 +261,10 @@ class GroupAccessTest {
   }
 
   private static GroupRequest request(Kind kind, long group) {
-    return GroupRequest.of(kind, group, ByteString.EMPTY).withSession(new Session(9, 1, 1, 4));
+    GroupRequest request = GroupRequests.of(kind, group, ByteString.EMPTY);
+    return request instanceof GroupRequest.Command command
+        ? command.withSession(new Session(9, 1, 1, 4))
+        : request;
   }
 
   private Status status(Flux<GroupResponse> responses) {

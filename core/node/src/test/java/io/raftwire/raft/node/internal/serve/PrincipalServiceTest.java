@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.raftwire.group.ClientPort;
 import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupRequest.Command;
+import io.raftwire.group.GroupRequest.Head;
 import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupRequest.Session;
 import io.raftwire.group.GroupResponse;
@@ -15,6 +17,7 @@ import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.group.GroupService;
 import io.raftwire.raft.node.internal.LoggedLines;
 import io.raftwire.raft.node.internal.lifecycle.ScriptedReplica;
+import io.raftwire.testkit.GroupRequests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +33,7 @@ import reactor.core.publisher.Flux;
 class PrincipalServiceTest {
 
   private static final Session SESSION = new Session(9, 3, 2, 4, 1);
-  private static final GroupRequest COMMAND = request(Kind.COMMAND, "a", 0);
+  private static final Command COMMAND = (Command) request(Kind.COMMAND, "a", 0);
 
   @AutoClose private final ScriptedReplica replica = new ScriptedReplica();
   private final ScriptedDirectory directory = new ScriptedDirectory(replica);
@@ -50,7 +53,6 @@ class PrincipalServiceTest {
     "WATCH,   denied,      0, FORBIDDEN, alice 1 WATCH denied",
     "LOCATE,  '',          0, OK,        ''",
     "CLOSE,   '',          0, OK,        ''",
-    "LOCATE,  allowed,     0, INVALID,   ''",
     "COMMAND, undecodable, 0, INVALID,   ''",
     "COMMAND, v1,          0, INVALID,   ''",
     "COMMAND, allowed,     1, REJECTED,  ''"
@@ -109,7 +111,8 @@ class PrincipalServiceTest {
     GroupService alice = services.of("alice", null);
     long scoped = session(alice, 9);
 
-    assertThat(directory.forwarded.get(0).session()).isEqualTo(new Session(scoped, 3, 2, 4, 1));
+    assertThat(((Command) directory.forwarded.get(0)).session())
+        .isEqualTo(new Session(scoped, 3, 2, 4, 1));
     assertThat(session(alice, 10)).isNotEqualTo(scoped);
     assertThat(session(alice, 9)).isEqualTo(scoped);
     assertThat(session(services.of("alice", null), 9)).isEqualTo(scoped);
@@ -146,17 +149,19 @@ class PrincipalServiceTest {
   }
 
   private static GroupRequest request(Kind kind, String body, int version) {
-    return new GroupRequest(
-        kind, 1, ByteString.copyFromUtf8(body), "", 0, "", SESSION, 0, true, Map.of(), version);
+    GroupRequest request =
+        GroupRequests.of(
+            kind, new Head(1, 0, true, Map.of()), ByteString.copyFromUtf8(body), version);
+    return request instanceof Command command ? command.withSession(SESSION) : request;
   }
 
   private GroupResponse exchange(GroupService service, GroupRequest request) {
     return replica.call(service.exchange(request)).value();
   }
 
-  private GroupRequest forward(GroupService service, GroupRequest request) {
+  private Command forward(GroupService service, GroupRequest request) {
     exchange(service, request);
-    return directory.forwarded.get(directory.forwarded.size() - 1);
+    return (Command) directory.forwarded.getLast();
   }
 
   private String requestId(String principal, String given) {

@@ -8,10 +8,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import com.google.protobuf.ByteString;
 import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupRequest.Head;
 import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupRequest.Session;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
+import io.raftwire.group.QueryConsistency;
+import io.raftwire.group.QueryConsistency.Level;
 import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
@@ -21,6 +24,7 @@ import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.NodeStatus.Condition;
 import io.raftwire.raft.node.Queryable;
+import io.raftwire.raft.node.StateComparison;
 import io.raftwire.raft.node.internal.concurrent.CodecQueue;
 import io.raftwire.raft.node.internal.lifecycle.DefaultRaftNode;
 import io.raftwire.raft.node.internal.lifecycle.NodeSpec;
@@ -28,6 +32,7 @@ import io.raftwire.raft.node.internal.lifecycle.ScriptedReplica;
 import io.raftwire.raft.node.internal.lifecycle.ScriptedReplica.Call;
 import io.raftwire.raft.node.internal.read.Freshness;
 import io.raftwire.raft.node.spi.Environment.Pool;
+import io.raftwire.testkit.GroupRequests;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -123,40 +128,40 @@ class ReplicaServiceTest {
     var voter = ScriptedReplica.voter(1);
     Members members = joined ? new Members(Map.of(voter.id(), voter), Set.of()) : Members.NONE;
     NodeStatus status =
-        new NodeStatus(RaftRole.FOLLOWER, Optional.empty(), 2, 9, 4, condition, false, members);
+        new NodeStatus(
+            RaftRole.FOLLOWER,
+            Optional.empty(),
+            2,
+            9,
+            4,
+            condition,
+            false,
+            members,
+            StateComparison.NONE);
 
     Freshness unproven = new Freshness(() -> 0, Mono::never);
 
-    assertThat(
-            ReplicaService.accepts(
-                status, unproven, request(kind, "", level, 0).withMinIndex(index)))
+    assertThat(ReplicaService.accepts(status, unproven, bounded(kind, "", level, index)))
         .isEqualTo(accepted);
   }
 
   @ParameterizedTest
   @CsvSource({
-    "COMMAND, abc,  '',           256, ,          ",
-    "COMMAND, abcd, '',           0,   TOO_LARGE, command",
-    "QUERY,   abcd, '',           0,   TOO_LARGE, query",
-    "COMMAND, abc,  '',           257, INVALID,   requestId",
-    "QUERY,   abc,  linearizable, 0,   ,          ",
-    "QUERY,   abc,  eventual,     0,   INVALID,   consistency",
-    "PING,    '',   '',           0,   ,          ",
-    "PING,    a,    '',           0,   INVALID,   body",
-    "LOCATE,  a,    '',           0,   INVALID,   body",
-    "CLOSE,   a,    '',           0,   INVALID,   body",
-    "CLOSE,   '',   '',           0,   INVALID,   session"
+    "COMMAND, abc,  256, ,          ",
+    "COMMAND, abcd, 0,   TOO_LARGE, command",
+    "QUERY,   abcd, 0,   TOO_LARGE, query",
+    "COMMAND, abc,  257, INVALID,   requestId",
+    "QUERY,   abc,  0,   ,          ",
+    "PING,    '',   0,   ,          "
   })
   void anInvalidFieldIsNamed(
-      Kind kind,
-      String body,
-      String level,
-      int idBytes,
-      @Nullable Status status,
-      @Nullable String field) {
+      Kind kind, String body, int idBytes, @Nullable Status status, @Nullable String field) {
     GroupResponse refusal =
         ReplicaService.validate(
-            request(kind, body, level, 0).withRequestId("i".repeat(idBytes)), 3);
+            kind == Kind.COMMAND
+                ? command(body).withRequestId("i".repeat(idBytes))
+                : request(kind, body, 0),
+            3);
 
     assertThat(refusal == null ? null : refusal.status()).isEqualTo(status);
     assertThat(refusal == null ? null : refusal.message().split(":", -1)[0]).isEqualTo(field);
@@ -204,7 +209,7 @@ class ReplicaServiceTest {
   void aRequestHasOneResponse(Kind kind, String body, int version, String expected) {
     replica.lead();
 
-    Call<GroupResponse> call = exchange(request(kind, body, "", version));
+    Call<GroupResponse> call = exchange(request(kind, body, version));
 
     assertThat(call.values).map(ReplicaServiceTest::describe).containsExactly(expected);
     assertThat(call.outcome()).isNotEqualTo(PENDING);
@@ -221,12 +226,12 @@ class ReplicaServiceTest {
   void aResultHasTheAppliedIndexAndALocationTheCommittedOne() {
     replica.follow();
     replica.append("a");
-    assertThat(exchange(request(Kind.QUERY, "last", "stale", 0)).value())
+    assertThat(exchange(bounded(Kind.QUERY, "last", "stale", 0)).value())
         .isEqualTo(new GroupResponse(Status.OK, false, ByteString.copyFromUtf8("a"), 5, 2, null));
 
     replica.hold(Pool.APPLY);
     replica.append("b");
-    assertThat(exchange(request(Kind.LOCATE, "", "", 0)).value())
+    assertThat(exchange(request(Kind.LOCATE, "", 0)).value())
         .isEqualTo(new GroupResponse(Status.OK, false, null, 6, 2, null));
   }
 
@@ -235,7 +240,7 @@ class ReplicaServiceTest {
   void aStaleQueryAsksTheLeaderOnlyIfItsIndexIsNotApplied(String level, long index, boolean asks) {
     replica.follow();
 
-    Call<GroupResponse> query = exchange(request(Kind.QUERY, "a", level, 0).withMinIndex(index));
+    Call<GroupResponse> query = exchange(bounded(Kind.QUERY, "a", level, index));
     assertThat(query.values.isEmpty()).isEqualTo(asks);
 
     replica.confirmReads();
@@ -258,7 +263,7 @@ class ReplicaServiceTest {
   @Test
   void onlyAnOpenSessionIsClosedThroughTheLog() {
     replica.lead();
-    GroupRequest close = request(Kind.CLOSE, "", "", 0).withSession(new Session(7, 1, 1, 0));
+    GroupRequest close = new GroupRequest.Close(Head.of(0), new Session(7, 1, 1, 0));
     assertThat(respond(close)).isEqualTo("OK");
     assertThat(replica.log().lastIndex()).isEqualTo(4);
 
@@ -272,7 +277,7 @@ class ReplicaServiceTest {
   @Test
   void aWatchEmitsEachChangeAndEndsOnceTheLeaderIsLost() {
     replica.follow();
-    Call<GroupResponse> watch = exchange(request(Kind.WATCH, "last", "", 0));
+    Call<GroupResponse> watch = exchange(request(Kind.WATCH, "last", 0));
     replica.confirmReads();
     replica.append("a");
     replica.append("a");
@@ -291,7 +296,7 @@ class ReplicaServiceTest {
   @CsvSource({"4, 1", "10000, 2"})
   void onlyASmallQueryOfAWatchStaysDecoded(int bytes, int decoded) {
     replica.lead();
-    exchange(request(Kind.WATCH, "last" + " ".repeat(bytes - 4), "", 0));
+    exchange(request(Kind.WATCH, "last" + " ".repeat(bytes - 4), 0));
     replica.propose("a");
 
     assertThat(decodedQueries).isEqualTo(decoded);
@@ -303,7 +308,9 @@ class ReplicaServiceTest {
 
     assertThat(ReplicaService.decode(codecs, command("a"))).isEqualTo("a");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> ReplicaService.decode(codecs, request(Kind.WATCH, "a", "", 0)));
+        .isThrownBy(
+            () ->
+                ReplicaService.decode(codecs, (GroupRequest.Encoded) request(Kind.WATCH, "a", 0)));
   }
 
   @ParameterizedTest
@@ -334,23 +341,26 @@ class ReplicaServiceTest {
     assertThat(ReplicaService.failure(error).message()).startsWith("quoted").hasSizeLessThan(2000);
   }
 
-  private static GroupRequest request(Kind kind, String body, String consistency, int version) {
-    return new GroupRequest(
-        kind,
-        0,
-        ByteString.copyFromUtf8(body),
-        consistency,
-        0,
-        "",
-        null,
-        0,
-        false,
-        Map.of(),
-        version);
+  private static GroupRequest request(Kind kind, String body, int version) {
+    return GroupRequests.of(kind, Head.of(0), ByteString.copyFromUtf8(body), version);
   }
 
-  private static GroupRequest command(String body) {
-    return request(Kind.COMMAND, body, "", 0);
+  private static GroupRequest bounded(Kind kind, String body, String level, long minIndex) {
+    QueryConsistency consistency =
+        switch (level) {
+          case "stale" -> Level.STALE;
+          case "stale-9ms" -> new QueryConsistency.MaxAge(9);
+          case "lease" -> Level.LEASE;
+          default -> Level.LINEARIZABLE;
+        };
+    return kind == Kind.QUERY
+        ? new GroupRequest.Query(
+            Head.of(0), ByteString.copyFromUtf8(body), 0, consistency, minIndex)
+        : request(kind, body, 0);
+  }
+
+  private static GroupRequest.Command command(String body) {
+    return GroupRequests.command(0, ByteString.copyFromUtf8(body));
   }
 
   private static GroupRequest numbered(String body, long sequence, long after) {

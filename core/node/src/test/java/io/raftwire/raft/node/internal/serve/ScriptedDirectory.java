@@ -79,7 +79,7 @@ final class ScriptedDirectory implements GroupAccess.Directory {
   }
 
   @Override
-  public List<PeerUrl> remoteUrls(long group, long leader) {
+  public List<PeerUrl> remoteUrls(GroupRequest request, long leader) {
     return ScriptedReplica.urls(2).urls();
   }
 

@@ -5,6 +5,8 @@ package io.raftwire.raft.node.internal.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.raft.node.internal.proto.SnapshotHeader;
+import io.raftwire.raft.node.spi.NodeRecorder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -44,7 +46,8 @@ class SessionCommandTest {
     "0a 0000000000000000 01000101 0161 b0ea01 0162, 0, 1",
     "0a 0000000000000000 01000101 0161 0162, 0, 0",
     "0b 0000000000000000 01000101 00, 16, 1",
-    "0c 0000000000000000 01000101 00 00, 0, 0",
+    "0c 0000000000000000 01000101 00 00, 0, 1",
+    "0d 0000000000000000 01000101 00, 16, 0",
     "'', 0, 0"
   })
   void aMalformedEntryHasNoCommands(String hex, int zeros, int commands) {
@@ -99,7 +102,22 @@ class SessionCommandTest {
   @Test
   void anUnknownVersionIsNamed() {
     assertThat(SessionCommand.describeVersion(ByteString.fromHex("fe00")))
-        .isEqualTo("format version 254 (expected: 8 to 11)");
+        .isEqualTo("format version 254 (expected: 8 to 12)");
+  }
+
+  // A release without comparisons passes their entries to its sessions.
+  @Test
+  void anOptionalEntryOfTheLeaderIsACommandWithoutAnyEffect() {
+    ByteString data = SessionCommand.ofLeader(ByteString.copyFromUtf8("content"), true);
+    Sessions sessions = new Sessions(() -> 0, SnapshotHeader.getDefaultInstance());
+    ByteString before = sessions.capture(SnapshotHeader.newBuilder()).get();
+
+    Outcome outcome =
+        sessions.findDuplicate(SessionCommand.decode(data).getFirst(), 1000, 0, NodeRecorder.NONE);
+
+    assertThat(data.byteAt(0)).isEqualTo((byte) 10);
+    assertThat(outcome).isNotNull();
+    assertThat(sessions.capture(SnapshotHeader.newBuilder()).get()).isEqualTo(before);
   }
 
   private static SessionCommand command(long session, int encodedBytes) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.group.GroupRequest;
+import io.raftwire.internal.Digests;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.internal.RequestId;
 import io.raftwire.raft.node.Positions;

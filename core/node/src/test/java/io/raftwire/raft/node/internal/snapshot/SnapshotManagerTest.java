@@ -23,6 +23,7 @@ import io.raftwire.raft.node.internal.TestPeers;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.apply.FeedPages;
+import io.raftwire.raft.node.internal.apply.Item;
 import io.raftwire.raft.node.internal.apply.Skips;
 import io.raftwire.raft.node.internal.concurrent.MemoryBudget;
 import io.raftwire.raft.node.internal.concurrent.Permits;
@@ -913,8 +914,7 @@ class SnapshotManagerTest {
   }
 
   private void apply(long index) {
-    applier.apply(
-        List.of(new Applier.RaftEntry(entry(index), peers.members(), () -> {})), done -> {});
+    applier.apply(List.of(new Item.RaftEntry(entry(index), peers.members(), () -> {})), done -> {});
     dispatch(index);
   }
 
@@ -1020,7 +1020,7 @@ class SnapshotManagerTest {
     applier.pages().open(source, new MemoryBudget(1, 1, () -> 1).share());
     return applier
         .pages()
-        .from(Positions.of(index))
+        .from(Positions.of(index), true)
         .subscribeWith(TestSubscriber.builder().initialRequest(0).<FeedPages.Page>build());
   }
 

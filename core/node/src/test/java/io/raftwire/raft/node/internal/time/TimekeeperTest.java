@@ -14,6 +14,8 @@ import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.apply.Applier;
+import io.raftwire.raft.node.internal.apply.Item;
+import io.raftwire.raft.node.internal.apply.UserCode;
 import io.raftwire.raft.node.internal.peers.HostTransport;
 import io.raftwire.raft.node.internal.peers.KnownUrls;
 import io.raftwire.raft.node.internal.peers.Peers;
@@ -79,7 +81,7 @@ class TimekeeperTest implements StateMachine<Long, Long> {
           new SessionBudget(replica.node, new HostMemory(config, () -> 1), new LogLimiter()),
           groups.pace(),
           true,
-          new Applier.Application<>(this, Codec.LONG, Codec.LONG),
+          new UserCode<>(this, Codec.LONG, Codec.LONG),
           Mono.never(),
           Throwable::printStackTrace);
   private final Timekeeper timekeeper =
@@ -197,7 +199,7 @@ class TimekeeperTest implements StateMachine<Long, Long> {
 
   // The pool expects its task to start after the call that submits it.
   private void apply(Entry entry) {
-    replica.timers.schedule(() -> applier.apply(List.of(new Applier.Deadline(entry)), done -> {}));
+    replica.timers.schedule(() -> applier.apply(List.of(new Item.Deadline(entry)), done -> {}));
   }
 
   @Override

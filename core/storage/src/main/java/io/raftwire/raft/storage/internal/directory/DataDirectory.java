@@ -307,6 +307,14 @@ public final class DataDirectory {
     return nanos;
   }
 
+  /**
+   * Must precede a snapshot record without files, which the readers of format 4 take for damage.
+   */
+  public synchronized void allowMarks() throws IOException {
+    checkOpen();
+    identityFile.allowMarks();
+  }
+
   /** Returns the write-ahead log, everything in which is durable after {@link #open}. */
   public WriteAheadLog log() {
     return log;

@@ -23,8 +23,13 @@ import java.util.zip.CRC32C;
 public enum Envelope {
   IDENTITY(0x52574944, 4, 16 << 20), // RWID
   /**
+   * The identity of a node or host with a log that begins at a mark, which a reader of {@link
+   * #IDENTITY} would take for a lost snapshot. It has the same body.
+   */
+  MARKED_IDENTITY(0x52574944, 6, 16 << 20), // RWID
+  /**
    * The identity of a {@code DiskStorage}, whose snapshot records have changed. It shares its
-   * sequence of versions with {@link #IDENTITY}, so the next version of either is 6.
+   * sequence of versions with {@link #IDENTITY}, so the next version of either is 7.
    */
   APPLICATION_IDENTITY(0x52574944, 5, 16 << 20), // RWID
   /** What {@link #APPLICATION_IDENTITY} has replaced. It has the same body, and is only read. */
@@ -32,6 +37,7 @@ public enum Envelope {
   MANIFEST(0x5257534e, 1, 1 << 30), // RWSN
   CHECKPOINT(0x52574350, 1, 1 << 30), // RWCP
   SKIPS(0x5257534b, 1, 16 << 20), // RWSK
+  DIFFERENCE(0x52574446, 1, 1 << 10), // RWDF
   BACKUP(0x5257424b, 3, 64 << 20); // RWBK
 
   public static final int PREFIX_BYTES = 12;

@@ -39,6 +39,7 @@ public final class IdentityFile {
   private volatile @Nullable LogExtent extent;
   private volatile long promiseNanos;
   private volatile boolean outdated;
+  private volatile boolean marked;
 
   public IdentityFile(Path directory) throws IOException {
     file = directory.resolve(NAME);
@@ -47,6 +48,7 @@ public final class IdentityFile {
     }
     ByteBuffer frame = Envelope.IDENTITY.frame(file);
     int code = frame.getInt(Envelope.PREFIX_BYTES);
+    marked = Envelope.MARKED_IDENTITY.hasVersion(frame);
     outdated =
         envelope(code) == Envelope.APPLICATION_IDENTITY
             && Envelope.APPLICATION_IDENTITY_4.hasVersion(frame);
@@ -66,10 +68,11 @@ public final class IdentityFile {
     owner = read;
   }
 
-  private static Envelope envelope(int code) {
-    return code == KINDS.indexOf(Owner.Kind.APPLICATION)
-        ? Envelope.APPLICATION_IDENTITY
-        : Envelope.IDENTITY;
+  private Envelope envelope(int code) {
+    if (code == KINDS.indexOf(Owner.Kind.APPLICATION)) {
+      return Envelope.APPLICATION_IDENTITY;
+    }
+    return marked ? Envelope.MARKED_IDENTITY : Envelope.IDENTITY;
   }
 
   public Path path() {
@@ -102,6 +105,14 @@ public final class IdentityFile {
     if (outdated) {
       write(requireNonNull(owner), requireNonNull(extent));
       outdated = false;
+    }
+  }
+
+  /** Raises a node or host that has an owner from format 4 to 6, in one atomic and durable step. */
+  public synchronized void allowMarks() throws IOException {
+    if (!marked) {
+      marked = true;
+      write(requireNonNull(owner), requireNonNull(extent));
     }
   }
 

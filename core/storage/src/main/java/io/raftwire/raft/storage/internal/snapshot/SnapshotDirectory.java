@@ -70,6 +70,8 @@ public final class SnapshotDirectory {
   static final String SNAPSHOT = "snap";
   private static final String CHECKPOINT = "checkpoint";
   private static final String SKIPS = "skips";
+  private static final String DIFFERENCE = "difference";
+  private static final String COMPARED_STATE = "compared-state";
   private static final String TEMPORARY = ".tmp";
   private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})\\.(snap|checkpoint)");
 
@@ -86,7 +88,7 @@ public final class SnapshotDirectory {
   final ReusableFiles reusable = new ReusableFiles(this);
 
   private final Path directory;
-  private final Set<Long> withData = ConcurrentHashMap.newKeySet();
+  private final Set<Long> withData = ConcurrentHashMap.newKeySet(1);
   // These count as having no data. They stay until the next snapshot has been compared with them.
   private final Map<Long, CorruptedDataException> damaged = new ConcurrentHashMap<>();
   private volatile boolean closed;
@@ -294,18 +296,46 @@ public final class SnapshotDirectory {
 
   /** Reads the replica's record of failed and skipped commands, which is empty if it has none. */
   public ByteString skips() throws IOException {
-    Path file = directory.resolve(SKIPS);
-    return DurableFiles.attributes(file) == null
-        ? ByteString.EMPTY
-        : UnsafeByteOperations.unsafeWrap(Envelope.SKIPS.read(file));
+    return readRecord(SKIPS, Envelope.SKIPS);
   }
 
   /** Replaces the {@link #skips}, atomically and durably. */
   public void saveSkips(ByteString skips) throws IOException {
+    saveRecord(SKIPS, Envelope.SKIPS, skips);
+  }
+
+  /** Reads where the replica's state has differed from the others'; empty if it does not differ. */
+  public ByteString difference() throws IOException {
+    return readRecord(DIFFERENCE, Envelope.DIFFERENCE);
+  }
+
+  /** Replaces the {@link #difference}, atomically and durably. */
+  public void saveDifference(ByteString difference) throws IOException {
+    saveRecord(DIFFERENCE, Envelope.DIFFERENCE, difference);
+  }
+
+  private ByteString readRecord(String name, Envelope envelope) throws IOException {
+    Path file = directory.resolve(name);
+    return DurableFiles.attributes(file) == null
+        ? ByteString.EMPTY
+        : UnsafeByteOperations.unsafeWrap(envelope.read(file));
+  }
+
+  private void saveRecord(String name, Envelope envelope, ByteString body) throws IOException {
     prepare();
-    ByteBuffer frame = Envelope.SKIPS.allocate(skips.size());
-    skips.copyTo(frame);
-    change(() -> DurableFiles.replace(directory.resolve(SKIPS), Envelope.seal(frame)));
+    ByteBuffer frame = envelope.allocate(body.size());
+    body.copyTo(frame);
+    change(() -> DurableFiles.replace(directory.resolve(name), Envelope.seal(frame)));
+  }
+
+  /** Replaces the copy of the state that only an operator reads, and returns its path. */
+  public Path saveComparedState(DataWriter state) throws Exception {
+    prepare();
+    Path file = directory.resolve(COMPARED_STATE);
+    DurableFiles.deleteRecursively(file);
+    state.write(file);
+    DurableFiles.makePrivate(file, Files.isDirectory(file));
+    return file;
   }
 
   /** Deletes the snapshots and checkpoints before an index; one that is being read, afterwards. */

@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.raft.node.internal.session;
+package io.raftwire.internal;
 
 import com.google.protobuf.ByteString;
 import java.security.MessageDigest;
