@@ -129,7 +129,10 @@ final class History {
 
   /** Checks the expectations without any rules. */
   void check(Path directory) throws IOException, InterruptedException {
-    check(directory, "groups: []", length);
+    // promtool appends the samples of one interval at once, with the series in a random order. Its
+    // storage refuses those that are over 12 hours older than the first one.
+    long intervals = Math.ceilDiv(length.toSeconds(), Duration.ofHours(6).toSeconds());
+    check(directory, "groups: []", length.dividedBy(intervals));
   }
 
   /** Checks the expectations with the alert rules, evaluated at Prometheus's default interval. */
