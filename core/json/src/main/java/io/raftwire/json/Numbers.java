@@ -12,6 +12,8 @@ import java.time.temporal.TemporalAmount;
 import java.util.Calendar;
 import java.util.Date;
 import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -31,6 +33,8 @@ import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.jackson.JsonNodeDeserializer;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.ext.jdk8.OptionalDoubleDeserializer;
+import tools.jackson.databind.ext.jdk8.OptionalIntDeserializer;
+import tools.jackson.databind.ext.jdk8.OptionalLongDeserializer;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -149,6 +153,8 @@ final class Numbers {
   /** Adds the checks of the types whose deserializers Jackson does not pass to a modifier. */
   static void addTo(SimpleModule module) {
     add(module, OptionalDouble.class, new OptionalDoubleDeserializer());
+    add(module, OptionalInt.class, new OptionalIntDeserializer());
+    add(module, OptionalLong.class, new OptionalLongDeserializer());
     Stream.of(JsonNode.class, ObjectNode.class, ArrayNode.class)
         .forEach(type -> add(module, type, JsonNodeDeserializer.getDeserializer(type)));
   }
@@ -160,19 +166,24 @@ final class Numbers {
 
   /** Returns a deserializer that checks its numbers, or the given one if its type needs none. */
   static ValueDeserializer<?> checked(Class<?> type, ValueDeserializer<?> deserializer) {
+    // Another module's deserializer may give a number a meaning.
+    if (!deserializer.getClass().getName().startsWith("tools.jackson.")) {
+      return deserializer;
+    }
     // Jackson passes a number to a constructor with one double by itself.
     Target target =
         deserializer instanceof BeanDeserializerBase bean
                 && bean.getValueInstantiator().canCreateFromDouble()
             ? Target.DOUBLE
             : Target.of(type);
-    // Another module's deserializer may give a number a meaning.
-    return target == null || !deserializer.getClass().getName().startsWith("tools.jackson.")
-        ? deserializer
-        : new Checked(
-            target == Target.TIME ? new Times(deserializer, deserializer) : deserializer,
-            target,
-            null);
+    ValueDeserializer<?> checked =
+        target == null
+            ? deserializer
+            : new Checked(
+                target == Target.TIME ? new Times(deserializer, deserializer) : deserializer,
+                target,
+                null);
+    return WholeNumbers.suits(type, deserializer) ? new WholeNumbers(checked) : checked;
   }
 
   static KeyDeserializer checked(Class<?> type, KeyDeserializer keys) {

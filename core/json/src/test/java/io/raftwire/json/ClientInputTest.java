@@ -43,6 +43,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,6 +132,7 @@ class ClientInputTest {
         row("1893456000", Timestamp.class),
         row("1893456000", Calendar.class),
         row("200", byte.class),
+        row("200.0", byte.class),
         row("128", Byte.class),
         row("' 200'", Byte.class),
         row("[1,200]", byte[].class),
@@ -239,9 +241,51 @@ class ClientInputTest {
         .withMessageContaining("field");
   }
 
+  record Serial(@JsonValue long value) {
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    Serial {}
+  }
+
+  static Stream<Arguments> aNumberThatIsNotExactlyAnIntegerIsRefused() {
+    return Stream.of(
+        row("5.5", long.class),
+        row("5.000000000000000000001", Long.class),
+        row("1e-999999999", Integer.class),
+        row("1e999999999", BigInteger.class),
+        row("9007199254740992.0", long.class),
+        row("3000000000.0", int.class),
+        row("40000.0", short.class),
+        row("5.5", OptionalLong.class),
+        row("5.5", Serial.class),
+        row("[5.0,5.5]", int[].class),
+        row("{'shelves':{'1':{'1':5.000000000000000000001}},'@type':'Stock'}", Command.class));
+  }
+
+  @ParameterizedTest
+  @MethodSource
+  void aNumberThatIsNotExactlyAnIntegerIsRefused(Codec<Object> codec, ByteString json) {
+    assertThatIOException().isThrownBy(() -> codec.decode(json));
+  }
+
   static Stream<Arguments> anOrdinaryValueIsStored() {
     return Stream.of(
         stored("-128", "-128", Byte.class),
+        stored("5.0", "5", long.class),
+        stored("-0.0", "0", Integer.class),
+        stored("1.0E7", "10000000", Long.class),
+        stored("5.00", "5", Byte.class),
+        stored("5.0", "5", short.class),
+        stored("1e3", "1000", BigInteger.class),
+        stored("5.0", "5", OptionalLong.class),
+        stored("5.0", "5", OptionalInt.class),
+        stored("5.0", "5", AtomicLong.class),
+        stored("5.0", "5", Serial.class),
+        stored("[1,2.0,9007199254740991.0]", "[1,2,9007199254740991]", long[].class),
+        stored("[2.0]", "[2]", Integer[].class),
+        stored(
+            "{'shelves':{'1':{'1':5.0}},'@type':'Stock'}",
+            "{'@type':'Stock','shelves':{'1':{'1':5}}}",
+            Command.class),
         stored("[127,-1]", "'f/8='", byte[].class),
         stored("'2000'", "'2000'", byte[].class),
         stored("3.141592653589793", "3.1415927", Float.class),
