@@ -225,8 +225,8 @@ public final class Main implements Callable<Integer> {
   static int run(CommandLine line, String... args) {
     String[] options;
     try {
-      options = OptionFiles.expand(args);
-    } catch (UncheckedIOException e) {
+      options = OptionFiles.expand(line.getCommandSpec(), args);
+    } catch (IllegalArgumentException e) {
       line.getErr().println("raftwire-learner: " + e.getMessage());
       return CommandLine.ExitCode.USAGE;
     }

@@ -3,11 +3,14 @@
 package io.raftwire.examples.learner;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Expands option files, given as {@code @FILE}. Each line holds one option, and everything after
@@ -20,14 +23,22 @@ import java.util.List;
  */
 final class OptionFiles {
 
+  private static final Pattern SEPARATOR = Pattern.compile("=|\\h+(=\\h+)?");
+  private static final String WITH_PASSWORD = "--user";
+
   private OptionFiles() {}
 
-  /** Returns the arguments with each {@code @FILE} replaced by the options in that file. */
-  static String[] expand(String... arguments) {
+  /**
+   * Returns the arguments with each {@code @FILE} replaced by the options in that file.
+   *
+   * @throws IllegalArgumentException if a file is unreadable, or a line is not one option. The
+   *     message does not quote the line, as picocli would.
+   */
+  static String[] expand(CommandSpec command, String... arguments) {
     List<String> all = new ArrayList<>();
     for (String argument : arguments) {
-      if (argument.startsWith("@") && Files.exists(Path.of(argument.substring(1)))) {
-        lines(Path.of(argument.substring(1))).forEach(line -> all.addAll(option(line)));
+      if (argument.startsWith("@") && !Files.notExists(Path.of(argument.substring(1)))) {
+        all.addAll(options(command.optionsMap(), Path.of(argument.substring(1))));
       } else {
         all.add(argument);
       }
@@ -35,20 +46,45 @@ final class OptionFiles {
     return all.toArray(String[]::new);
   }
 
+  private static List<String> options(Map<String, OptionSpec> known, Path file) {
+    List<String> options = new ArrayList<>();
+    int number = 0;
+    for (String whole : lines(file)) {
+      number++;
+      String line = whole.replaceFirst("^[\uFEFF\\h]+", "");
+      if (line.isEmpty() || line.startsWith("#")) {
+        continue;
+      }
+      String[] parts = SEPARATOR.split(line, 2);
+      OptionSpec previous = options.isEmpty() ? null : known.get(options.getLast());
+      if (!known.containsKey(parts[0]) && previous != null && previous.arity().min() > 0) {
+        // The value is on a line of its own.
+        parts = new String[] {options.removeLast(), line};
+      }
+      String name = parts[0];
+      String value = parts.length > 1 ? parts[1] : "";
+      if (!known.containsKey(name)) {
+        throw invalid(file, number, "it does not begin with the name of an option");
+      } else if (!name.equals(WITH_PASSWORD) && value.matches(".*(^|\\h)--\\w.*")) {
+        throw invalid(file, number, "it has a second option");
+      }
+      options.add(value.isEmpty() && !line.endsWith("=") ? name : name + "=" + value);
+    }
+    return options;
+  }
+
   private static List<String> lines(Path file) {
     try {
-      return Files.readAllLines(file).stream()
-          .map(line -> line.replaceFirst("^\uFEFF", "").stripLeading())
-          .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-          .toList();
+      return Files.readAllLines(file);
     } catch (IOException e) {
-      throw new UncheckedIOException(
+      throw new IllegalArgumentException(
           "@" + file + " (expected: a readable file with one option per line): " + e, e);
     }
   }
 
-  private static List<String> option(String line) {
-    String[] parts = line.split("[ =]", 2);
-    return List.of(parts);
+  private static IllegalArgumentException invalid(Path file, int line, String problem) {
+    return new IllegalArgumentException(
+        "@%s, line %d: %s (expected: one option, such as --count 3)"
+            .formatted(file, line, problem));
   }
 }

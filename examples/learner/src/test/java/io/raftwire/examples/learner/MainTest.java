@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class MainTest {
@@ -196,8 +197,8 @@ class MainTest {
     Path file = directory.resolve("options");
     Files.writeString(file, "--user root:open = \"sesame\"\n\n--count=3\n");
 
-    assertThat(OptionFiles.expand("--leave", "@" + file, "@nowhere"))
-        .containsExactly("--leave", "--user", "root:open = \"sesame\"", "--count", "3", "@nowhere");
+    assertThat(expand("--leave", "@" + file, "@nowhere"))
+        .containsExactly("--leave", "--user=root:open = \"sesame\"", "--count=3", "@nowhere");
   }
 
   @Test
@@ -205,8 +206,7 @@ class MainTest {
     Path file = directory.resolve("options");
     Files.writeString(file, "--user root:a #b\r\n \r\n  --data-dir=C:\\new\r\n");
 
-    assertThat(OptionFiles.expand("@" + file))
-        .containsExactly("--user", "root:a #b", "--data-dir", "C:\\new");
+    assertThat(expand("@" + file)).containsExactly("--user=root:a #b", "--data-dir=C:\\new");
   }
 
   @Test
@@ -214,7 +214,44 @@ class MainTest {
     Path file = directory.resolve("options");
     Files.writeString(file, "\uFEFF--user root:secret\n # --user root:former\n");
 
-    assertThat(OptionFiles.expand("@" + file)).containsExactly("--user", "root:secret");
+    assertThat(expand("@" + file)).containsExactly("--user=root:secret");
+  }
+
+  private static String[] expand(String... arguments) {
+    return OptionFiles.expand(Main.commandLine(new Main()).getCommandSpec(), arguments);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\t", "   ", "\u00A0", " = ", "\n", " \r\n  "})
+  void anyWhiteSpaceMayFollowAName(String space) throws Exception {
+    Path file = directory.resolve("options");
+    Files.writeString(file, "--leave \n--user" + space + "root:a --b\n");
+
+    assertThat(expand("@" + file)).containsExactly("--leave", "--user=root:a --b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--usr root:sesame",
+        "user=root:sesame",
+        "-uroot:sesame",
+        "--user:root:sesame",
+        "root:sesame",
+        "\"--user root:sesame\"",
+        "\u2013user root:sesame",
+        "--count 3 --user root:sesame",
+        "--leave --user=root:sesame",
+        "--name a --usr root:sesame"
+      })
+  void noErrorQuotesALineOfAFile(String line) throws Exception {
+    Path file = directory.resolve("options");
+    Files.writeString(file, "--endpoints 127.0.0.1:1\n" + line + "\n");
+
+    Result result = run("--data-dir=" + directory, "@" + file);
+
+    assertThat(result.code()).isEqualTo(2);
+    assertThat(result.text()).contains(file + ", line 2").doesNotContain("sesame");
   }
 
   @Test

@@ -20,6 +20,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.Mark;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
@@ -105,6 +107,11 @@ final class ConfigFile {
       }
     } catch (IOException e) {
       throw new StartupException("--config-file " + file + " (expected: a readable file)", e);
+    } catch (MarkedYAMLException e) {
+      // Its message quotes the line, which may have a password.
+      throw new StartupException(
+          "--config-file %s: a syntax error %s (expected: YAML)"
+              .formatted(file, place(e.getProblemMark())));
     } catch (YAMLException | StartupException e) {
       throw new StartupException("--config-file " + file + ": " + e.getMessage(), e);
     }
@@ -142,7 +149,10 @@ final class ConfigFile {
         entries.put(text(key, entry.getKeyNode()).toLowerCase(Locale.ROOT), entry.getValueNode());
       }
     } else if (!node.getTag().equals(Tag.NULL)) {
-      throw unexpected(key, node, "keys with values");
+      // Without a space after a colon, the scalar has whole lines.
+      throw new StartupException(
+          "%s: a %s %s (expected: keys with values)"
+              .formatted(key, node.getNodeId(), place(node.getStartMark())));
     }
     return entries;
   }
@@ -187,6 +197,10 @@ final class ConfigFile {
       return scalar.getValue();
     }
     throw unexpected(key, node, "a single value");
+  }
+
+  private static String place(Mark mark) {
+    return "in line " + (mark.getLine() + 1) + ", column " + (mark.getColumn() + 1);
   }
 
   private static StartupException unexpected(String key, Node node, String expected) {

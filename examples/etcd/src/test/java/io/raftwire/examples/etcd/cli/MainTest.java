@@ -125,6 +125,22 @@ class MainTest {
   }
 
   @Test
+  void noErrorQuotesAPasswordOfTheConfigFile(@TempDir Path folder) throws Exception {
+    for (String text :
+        List.of(
+            "discovery-config:\n  password: @sesame",
+            "discovery-config:\n  password: *sesame",
+            "discovery-config:\n  password:sesame",
+            "discovery-config:\n\tpassword: sesame")) {
+      Path file = Files.writeString(folder.resolve("etcd.yaml"), text);
+
+      assertThat(errors(Map.of(), "--config-file", file.toString()))
+          .contains("in line 2")
+          .doesNotContain("sesame");
+    }
+  }
+
+  @Test
   void parsesGoDurations() {
     assertThat(GoDuration.parse("--flag", "1h30m")).hasMinutes(90);
     assertThat(GoDuration.parse("--flag", "0.5s")).hasMillis(500);
