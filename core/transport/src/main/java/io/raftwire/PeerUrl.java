@@ -101,13 +101,13 @@ public final class PeerUrl {
 
   /**
    * Parses a URL such as {@code http://10.0.0.1:2380}, {@code https://[fe80::1%25eth0]:2380} (with
-   * a zone as in RFC 6874) or {@code unix:///run/raft.sock}.
+   * a zone as in RFC 6874) or {@code unix:///run/raft.sock}. White space around it is ignored.
    *
    * @throws IllegalArgumentException if the text is not a peer URL
    */
   public static PeerUrl parse(String text) {
-    Matcher tcp = TCP.matcher(text);
-    Matcher unix = UNIX.matcher(text);
+    Matcher tcp = TCP.matcher(text.strip());
+    Matcher unix = UNIX.matcher(text.strip());
     PeerUrl url = null;
     if (tcp.matches()) {
       url = parseAuthority(!tcp.group(1).isEmpty(), tcp.group(2));

@@ -7,8 +7,10 @@ import static org.springframework.util.StringUtils.hasLength;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.http.tls.PeerTls;
-import java.io.File;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,12 +48,14 @@ record Credential(String property, PeerTls tls) {
    *
    * @param prefix what the properties' names have after {@code raftwire.}, such as {@code client.}
    * @param fromBundle converts the bundle with a name
+   * @param hosts the names in the certificate of a secret, for callers that verify them
    */
   static @Nullable Credential load(
       String prefix,
       Source source,
       BeanFactory beans,
-      BiFunction<SslBundles, String, PeerTls> fromBundle) {
+      BiFunction<SslBundles, String, PeerTls> fromBundle,
+      String... hosts) {
     List<String> names = namesInUse(source).stream().map(name -> prefix + name).toList();
     if (names.isEmpty()) {
       return null;
@@ -67,10 +71,10 @@ record Credential(String property, PeerTls tls) {
     String secret = source.secret();
     String file = source.secretFile();
     if (secret != null && !secret.isEmpty()) {
-      return new Credential(name, fromText(name, secret, beans));
+      return new Credential(name, fromText(name, secret, beans, hosts));
     }
     if (file != null && !file.isEmpty()) {
-      return new Credential(name, fromFile(name, file));
+      return new Credential(name, fromFile(name, file, hosts));
     }
     PeerTls tls =
         Settings.required(
@@ -98,10 +102,10 @@ record Credential(String property, PeerTls tls) {
     return names;
   }
 
-  private static PeerTls fromText(String name, String secrets, BeanFactory beans) {
+  private static PeerTls fromText(String name, String secrets, BeanFactory beans, String... hosts) {
     PeerTls tls;
     try {
-      tls = PeerTls.fromSecretText(secrets);
+      tls = PeerTls.fromSecretText(secrets, hosts);
     } catch (IllegalArgumentException e) {
       throw invalidSecret(name, e.getMessage());
     }
@@ -123,17 +127,25 @@ record Credential(String property, PeerTls tls) {
     return SecretSanitizer.secretsIn(secrets).anyMatch(commandLine::contains);
   }
 
-  private static PeerTls fromFile(String name, String path) {
+  private static PeerTls fromFile(String name, String path, String... hosts) {
     // The library's error would name the path, which may be a secret that was pasted here.
-    if (!new File(path).exists()) {
+    String hidden = " The value is not shown, because it may be a secret.";
+    try {
+      Path file = Path.of(path);
+      file.getFileSystem().provider().checkAccess(file);
+    } catch (AccessDeniedException e) {
       throw invalidSecret(
           name,
-          "no such file (expected: a path without trailing white space or a prefix such as file:, absolute or relative to "
-              + Path.of("").toAbsolutePath()
-              + "). The value is not shown, because it may be a secret.");
+          "permission denied (expected: a path whose directories the user %s may enter).%s"
+              .formatted(System.getProperty("user.name"), hidden));
+    } catch (IOException | InvalidPathException e) {
+      throw invalidSecret(
+          name,
+          "no such file (expected: a path without trailing white space or a prefix such as file:, absolute or relative to %s).%s"
+              .formatted(Path.of("").toAbsolutePath(), hidden));
     }
     try {
-      return PeerTls.fromSecret(Path.of(path));
+      return PeerTls.fromSecret(Path.of(path), hosts);
     } catch (IllegalArgumentException e) {
       throw invalidSecret(name, e.getMessage());
     }

@@ -22,9 +22,10 @@ final class ListenFailures {
 
           raftwire.client-port.secret-file=client.secret
 
-      A trust store in raftwire.client-port.ssl-bundle, or a RaftHttpClientPort.Authenticator \
-      bean, also authenticates clients. If a firewall or a service mesh admits only trusted \
-      clients, set raftwire.client-port.allow-unauthenticated=true.""";
+      A trust store in raftwire.client-port.ssl-bundle also authenticates clients. A \
+      RaftHttpClientPort.Authenticator bean counts only with https and a certificate in that \
+      bundle, since the network could read the tokens. If a firewall or a service mesh admits \
+      only trusted clients, set raftwire.client-port.allow-unauthenticated=true.""";
 
   private static final String SHARED_AUTHORITY =
       """

@@ -97,7 +97,7 @@ import org.springframework.context.annotation.Import;
 @AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 @Conditional(RaftwireAutoConfiguration.OnStateMachine.class)
 @EnableConfigurationProperties(RaftwireProperties.class)
-@Import({SecretSanitizer.class, StopSignal.class})
+@Import({PropertyForms.class, SecretSanitizer.class, StopSignal.class})
 public final class RaftwireAutoConfiguration {
 
   RaftwireAutoConfiguration() {}

@@ -33,7 +33,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 @AutoConfiguration(after = RaftwireAutoConfiguration.class)
 @Conditional(RaftwireClientAutoConfiguration.OnUrls.class)
 @EnableConfigurationProperties(RaftwireProperties.class)
-@Import({SecretSanitizer.class, StopSignal.class})
+@Import({PropertyForms.class, SecretSanitizer.class, StopSignal.class})
 public final class RaftwireClientAutoConfiguration {
 
   RaftwireClientAutoConfiguration() {}

@@ -57,9 +57,12 @@ final class Settings {
     }
     RaftwireProperties.ClientPort port = properties.clientPort();
     if (StringUtils.hasLength(port.listenUrl()) || Credential.isSet(port)) {
-      required("client-port.url", port.url(), Settings::url, "https://127.0.0.1:6081");
+      PeerUrl url =
+          required("client-port.url", port.url(), PeerUrl::parse, "https://127.0.0.1:6081");
+      clients = Credential.load("client-port.", port, beans, Bundles::member, url.host());
+    } else {
+      clients = null;
     }
-    clients = Credential.load("client-port.", port, beans, Bundles::member);
     if (properties.groups() < 0) {
       throw property("groups", properties.groups() + " (expected: at least 0)");
     }
@@ -122,11 +125,11 @@ final class Settings {
       ClientPort.@Nullable Authorizer authorizer,
       List<RaftwireCustomizer> customizers) {
     RaftwireProperties.ClientPort given = properties.clientPort();
-    PeerUrl url = optional("client-port.url", given.url(), Settings::url);
+    PeerUrl url = optional("client-port.url", given.url(), PeerUrl::parse);
     if (url == null) {
       return Optional.empty();
     }
-    PeerUrl listenUrl = optional("client-port.listen-url", given.listenUrl(), Settings::url);
+    PeerUrl listenUrl = optional("client-port.listen-url", given.listenUrl(), PeerUrl::parse);
     PeerUrl listening = listenUrl != null ? listenUrl : url;
     String name = listenUrl != null ? "client-port.listen-url" : "client-port.url";
     RaftHttpClientPort.Builder builder =
@@ -144,6 +147,12 @@ final class Settings {
       throw missingCredential("client-port.", listening);
     }
     if (authenticator != null) {
+      if (clients != null && !clients.isBundle()) {
+        throw new InvalidSetupException(
+            "The client port has both a secret and an Authenticator bean. Each holder of the secret could pose as the port, and read the tokens of the others.",
+            "Replace raftwire.%s by raftwire.client-port.ssl-bundle, with a certificate of the port's own."
+                .formatted(clients.property()));
+      }
       builder.authenticator(authenticator);
     }
     if (authorizer != null) {
@@ -178,10 +187,6 @@ final class Settings {
   /** Parses a list property, in which Spring leaves empty items. */
   static PeerUrls urls(List<String> items) {
     return PeerUrls.parse(String.join(",", items));
-  }
-
-  private static PeerUrl url(String text) {
-    return PeerUrl.parse(text.strip());
   }
 
   private static Path directory(String name) {

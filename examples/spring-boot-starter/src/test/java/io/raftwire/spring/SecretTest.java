@@ -9,9 +9,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
 import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.http.client.RaftHttpClientPort;
+import io.raftwire.http.client.RaftHttpConnector;
 import io.raftwire.http.tls.PeerTls;
 import io.raftwire.http.tls.SecretFile;
+import io.raftwire.json.Json;
 import io.raftwire.raft.admin.RaftAdmin;
+import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.RaftClient;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.spring.RaftwireAutoConfigurationTest.OnTestMember;
@@ -138,6 +142,34 @@ class SecretTest {
         .withInitializer(
             context -> context.getEnvironment().getPropertySources().replace(source, variables))
         .run(context -> assertThat(connect(url, secret)).isNotNull());
+  }
+
+  @Test
+  void aPortWithASecretNamesItsHostAndRefusesTokens() throws IOException {
+    String url = freeUrl("https");
+    PeerTls verifying = PeerTls.fromSecretText(secret).withHostNameVerification(true);
+    ApplicationContextRunner member =
+        member(Sum.class, freeUrl("http"))
+            .withPropertyValues(
+                "raftwire.client-port.url=" + url, "raftwire.client-port.secret=" + secret);
+    member.run(
+        context -> {
+          context.getBean(RaftNode.class).found().retryWhen(AFTER_PAUSE).block();
+          try (var client =
+              RaftClient.builder(
+                      Codecs.withoutQueries(Json.command(Long.class), Json.result(Long.class)))
+                  .urls(url)
+                  .requestTimeout(Duration.ofMinutes(2))
+                  .connector(RaftHttpConnector.builder().tls(verifying).build())
+                  .build()) {
+            assertThat(client.group(0).propose(5L).block()).isEqualTo(5);
+          }
+        });
+
+    assertRefused(
+        member.withBean(RaftHttpClientPort.Authenticator.class, () -> (certificate, token) -> ""),
+        "pose as the port",
+        "raftwire.client-port.ssl-bundle");
   }
 
   @Test

@@ -102,6 +102,8 @@ public final class AdminTool {
             .registerConverter(PeerUrl.class, PeerUrl::parse)
             .registerConverter(PeerUrls.class, PeerUrls::parse)
             .registerConverter(MemberId.class, MemberId::parse)
+            // An error would quote the lines of @FILE, which may be the secret's file.
+            .setExpandAtFiles(false)
             .setOut(out)
             .setErr(err)
             .setExecutionExceptionHandler(
@@ -375,7 +377,7 @@ public final class AdminTool {
     if (names.isEmpty()) {
       throw new IllegalArgumentException("--host: none given (expected: at least one)");
     }
-    SecretFile.export(secretFile, names, directory);
+    SecretFile.export(TlsOptions.orStandardInput(secretFile), names, directory);
     List<String> flags =
         List.of(
             "--peer-cert-file=" + directory.resolve("peer.pem"),

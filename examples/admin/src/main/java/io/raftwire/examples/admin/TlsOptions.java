@@ -28,7 +28,7 @@ final class TlsOptions {
       names = "--secret-file",
       paramLabel = "FILE",
       description =
-          "The cluster's secret. Default: the file in $RAFTWIRE_SECRET_FILE, or else the text in $RAFTWIRE_SECRET.")
+          "The cluster's secret; - is the standard input. Default: the file in $RAFTWIRE_SECRET_FILE, or else the text in $RAFTWIRE_SECRET.")
   @Nullable Path secretFile;
 
   @Option(
@@ -50,6 +50,9 @@ final class TlsOptions {
       description = "The client certificate's private key.")
   @Nullable Path key;
 
+  // Kept, because a pipe can be read only once.
+  private @Nullable PeerTls loaded;
+
   /**
    * Returns a transport with these credentials.
    *
@@ -64,8 +67,22 @@ final class TlsOptions {
 
   /** Returns the credentials of the options, or else those of the environment, if it has any. */
   @Nullable PeerTls tls() throws SSLException {
+    if (loaded == null) {
+      loaded = load();
+    }
+    return loaded;
+  }
+
+  /** Returns the file that an option names, where "-" is the standard input. */
+  static Path orStandardInput(Path file) {
+    return file.toString().equals("-") ? Path.of("/dev/stdin") : file;
+  }
+
+  private @Nullable PeerTls load() throws SSLException {
     if (trustedCa == null && certificate == null && key == null) {
-      return secretFile == null ? fromEnvironment() : PeerTls.fromSecret(secretFile);
+      return secretFile == null
+          ? fromEnvironment()
+          : PeerTls.fromSecret(orStandardInput(secretFile));
     }
     if (secretFile != null) {
       throw new IllegalArgumentException(

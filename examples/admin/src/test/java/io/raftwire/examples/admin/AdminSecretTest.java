@@ -13,6 +13,7 @@ import io.raftwire.metrics.node.RaftwireMetrics;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.testkit.Ports;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.Reader;
 import java.io.StringWriter;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
@@ -104,6 +107,40 @@ class AdminSecretTest {
                 assertThat(lab.fails(1, "status", "--url", secure, "--cacert", file))
                     .hasLineCount(1)
                     .contains(file.toString(), cause));
+  }
+
+  @Test
+  void anErrorQuotesNoLineOfASecretFile() throws IOException {
+    // The lab would take a string with an @ for a member.
+    assertThat(lab.fails(2, "status", "--url", secure, Path.of("@" + secret)))
+        .doesNotContain(Files.readString(secret).strip());
+  }
+
+  @Test
+  @Tag("long")
+  @EnabledOnOs(OS.LINUX)
+  void theSecretMayComeFromAPipe() throws Exception {
+    start(1, secure, "1=" + secure, false);
+    found(secure);
+    Process tool =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                AdminTool.class.getName(),
+                "status",
+                TIMEOUT,
+                "--url=" + secure,
+                "--secret-file=-")
+            .redirectErrorStream(true)
+            .start();
+    try (OutputStream input = tool.getOutputStream()) {
+      Files.copy(secret, input);
+    }
+
+    assertThat(tool.getInputStream()).asString(UTF_8).contains("leader");
+    assertThat(tool.waitFor()).isZero();
   }
 
   @Test

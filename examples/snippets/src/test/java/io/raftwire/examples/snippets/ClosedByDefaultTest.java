@@ -12,6 +12,7 @@ import io.raftwire.RaftwireException;
 import io.raftwire.group.ClientPort;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.client.RaftHttpClientPort;
+import io.raftwire.http.client.RaftHttpConnector;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.tls.PeerTls;
 import io.raftwire.http.tls.SecretFile;
@@ -107,16 +108,32 @@ class ClosedByDefaultTest {
         List.of(
             clients("http"),
             clients("http").authorizer((principal, group, type, request) -> true),
+            clients("http").authenticator((certificate, authorization) -> null),
             clients("https").tls(certificate("clients").build()))) {
       assertOpenPortIsRefused(() -> startAndStop(kind, "http://127.0.0.1:", trusted, open.build()));
     }
     for (RaftHttpClientPort.Builder closed :
         List.of(
             clients("http").allowUnauthenticated(true),
-            clients("http").authenticator((certificate, authorization) -> null),
+            clients("https")
+                .tls(certificate("clients").build())
+                .authenticator((certificate, authorization) -> null),
+            RaftHttpClientPort.builder(Ports.freeUrl() + "\r\n")
+                .authenticator((certificate, authorization) -> null),
             clients("https").tls(secret("clients")))) {
       startAndStop(kind, "http://127.0.0.1:", DEFAULTS, closed.build());
     }
+  }
+
+  @Test
+  void noTokenGoesToAHolderOfTheClientsSecret() throws IOException {
+    PeerTls secret = secret("clients");
+
+    assertThatThrownBy(
+            clients("https").tls(secret).authenticator((certificate, token) -> "")::build)
+        .hasMessageContaining("could pose as the port");
+    assertThatThrownBy(RaftHttpConnector.builder().tls(secret).authorization(() -> "a")::build)
+        .hasMessageContaining("could pose as a port");
   }
 
   @ParameterizedTest

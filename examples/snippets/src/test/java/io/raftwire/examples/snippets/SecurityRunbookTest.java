@@ -17,8 +17,10 @@ import io.raftwire.http.client.RaftHttpConnector;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.tls.PeerTls;
 import io.raftwire.http.tls.SecretFile;
+import io.raftwire.json.Json;
 import io.raftwire.raft.admin.RaftAdmin;
 import io.raftwire.raft.client.RaftClient;
+import io.raftwire.raft.node.RaftNode;
 import io.raftwire.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -135,6 +137,36 @@ class SecurityRunbookTest {
     members[0].found().block();
 
     assertThat(members[1].increment().block()).isOne();
+  }
+
+  @Test
+  void curlAndPythonUseAPortWithASecret() throws Exception {
+    String host = "127.0.0.1:" + clientPorts.getFirst();
+    Path secret = directory.resolve("clients.secret");
+    SecretFile.create(secret);
+    // As the admin tool does, which this module lacks.
+    SecretFile.export(secret, List.of("my-client"), directory.resolve("pem"));
+    String section = guide.replace("10.0.0.1:2379", host).split("## Other clients with", 2)[1];
+    String curl = section.lines().filter(line -> line.startsWith("curl")).findFirst().orElseThrow();
+    Files.writeString(directory.resolve("client.py"), section.split("```(python)?\n", 4)[2]);
+    var node =
+        RaftNode.builder(new SumMember.Sum(), Json.command(Long.class), Json.result(Long.class))
+            .directory(machine(0))
+            .url(url("http", ports.getFirst()))
+            .initialMembers(url("http", ports.getFirst()))
+            .transport(RaftHttpTransport.factory())
+            .requestTimeout(PATIENCE)
+            .clientPort(clientPort("https", 0).tls(PeerTls.fromSecret(secret, "127.0.0.1")).build())
+            .build();
+    try {
+      node.start().then(node.found()).then(node.propose(1L)).block();
+
+      run("export no_proxy=127.0.0.1; " + curl + " > results; python3 client.py >> results");
+    } finally {
+      node.kill().block();
+    }
+
+    assertThat(read("results").replace("\n", "")).isEqualTo("611");
   }
 
   private void secure() {

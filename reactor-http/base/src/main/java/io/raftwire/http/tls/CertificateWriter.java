@@ -8,8 +8,10 @@ import static io.raftwire.http.tls.internal.Der.OCTET_STRING;
 import static io.raftwire.http.tls.internal.Der.SEQUENCE;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import com.google.protobuf.ByteString;
 import io.netty.util.NetUtil;
 import io.raftwire.http.tls.internal.Der;
+import io.raftwire.internal.Digests;
 import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
@@ -45,33 +47,49 @@ final class CertificateWriter {
   private static final byte[] DIGITAL_SIGNATURE = HEX.parseHex("300e0603551d0f0101ff040403020780");
 
   private static final byte[] SUBJECT_ALT_NAME = HEX.parseHex("0603551d11");
+  private static final byte[] SUBJECT_KEY_ID = HEX.parseHex("0603551d0e");
+  private static final byte[] AUTHORITY_KEY_ID = HEX.parseHex("0603551d23");
   private static final int EXTENSIONS = 0xa3;
+  private static final int KEY_IDENTIFIER = 0x80;
   private static final int DNS_NAME = 0x82;
   private static final int IP_ADDRESS = 0x87;
 
   private final X500Principal issuer;
   private final PrivateKey issuerKey;
+  private final byte[] issuerKeyId;
 
-  CertificateWriter(X500Principal issuer, PrivateKey issuerKey) {
+  CertificateWriter(X500Principal issuer, PrivateKey issuerKey, byte[] issuerKeyId) {
+    this.issuerKeyId = issuerKeyId;
     this.issuer = issuer;
     this.issuerKey = issuerKey;
   }
 
   /** Returns the issuer's own certificate. */
   X509Certificate authority(PublicKey key) throws GeneralSecurityException {
-    return sign(issuer, key, IS_CA, KEY_CERT_SIGN);
+    return sign(issuer, key, IS_CA, KEY_CERT_SIGN, subjectKeyId(issuerKeyId));
   }
 
   /** Returns a certificate for a TLS server or client, which cannot issue others. */
   X509Certificate leaf(X500Principal subject, PublicKey key, List<String> hosts)
       throws GeneralSecurityException {
+    byte[] own = subjectKeyId(Digests.of(ByteString.copyFrom(key.getEncoded())).toByteArray());
+    byte[] issuers =
+        extension(AUTHORITY_KEY_ID, Der.of(SEQUENCE, Der.of(KEY_IDENTIFIER, issuerKeyId)));
     if (hosts.isEmpty()) {
-      return sign(subject, key, DIGITAL_SIGNATURE);
+      return sign(subject, key, DIGITAL_SIGNATURE, own, issuers);
     }
     byte[] names =
         Der.of(SEQUENCE, hosts.stream().map(CertificateWriter::generalName).toArray(byte[][]::new));
-    byte[] alternatives = Der.of(SEQUENCE, SUBJECT_ALT_NAME, Der.of(OCTET_STRING, names));
-    return sign(subject, key, DIGITAL_SIGNATURE, alternatives);
+    return sign(subject, key, DIGITAL_SIGNATURE, own, issuers, extension(SUBJECT_ALT_NAME, names));
+  }
+
+  // Strict verifiers, such as Python's default, require the key identifiers (4.2.1.1 and 4.2.1.2).
+  private static byte[] subjectKeyId(byte[] id) {
+    return extension(SUBJECT_KEY_ID, Der.of(OCTET_STRING, id));
+  }
+
+  private static byte[] extension(byte[] type, byte[] value) {
+    return Der.of(SEQUENCE, type, Der.of(OCTET_STRING, value));
   }
 
   private static byte[] generalName(String given) {

@@ -5,6 +5,8 @@ package io.raftwire.http.tls;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.ReferenceCountUtil;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param authorities the trusted CAs; empty if they are unknown
  * @param own the certificates that this member presents, and their issuers; empty if they are
  *     unknown
+ * @param proofs one for each secret, in their order
  */
 record Credentials(
     List<? extends @Nullable Object> files,
@@ -36,7 +39,8 @@ record Credentials(
     boolean clientAuth,
     @Nullable PeerTrust peers,
     List<X509Certificate> authorities,
-    List<X509Certificate> own) {
+    List<X509Certificate> own,
+    List<SecretProof> proofs) {
 
   private static final String VERDICT = Credentials.class.getName();
 
@@ -55,11 +59,17 @@ record Credentials(
         server != null && requiresClientAuth(server),
         null,
         List.copyOf(authorities),
-        List.of(own));
+        List.of(own),
+        List.of());
+  }
+
+  /** Returns whether a file can be read only once, so that a reload must keep its contents. */
+  static boolean isPipe(Path file) {
+    return Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file);
   }
 
   boolean isFromSecret() {
-    return files.stream().anyMatch(Secrets.class::isInstance);
+    return !proofs.isEmpty();
   }
 
   /** Returns the own certificate that expires first. */
@@ -100,7 +110,7 @@ record Credentials(
       return refuse(engine.getSession());
     }
     try {
-      if (peers != null) {
+      if (peers != null && !isProven(engine.getSession(), false)) {
         // This is the JDK's name for a key exchange that does not depend on the key's type.
         peers.checkServerTrusted(chain(engine.getSession()), "UNKNOWN");
       }
@@ -108,6 +118,10 @@ record Credentials(
     } catch (SSLPeerUnverifiedException | CertificateException e) {
       return "the peer's certificate is not trusted: " + e.getMessage();
     }
+  }
+
+  private boolean isProven(SSLSession session, boolean byClient) {
+    return proofs.stream().anyMatch(proof -> proof.isReceived(session, byClient));
   }
 
   private static X509Certificate[] chain(SSLSession session) throws SSLPeerUnverifiedException {
@@ -121,7 +135,7 @@ record Credentials(
     try {
       X509Certificate[] chain = chain(session);
       notAfter = chain[0].getNotAfter().toInstant();
-      if (peers != null) {
+      if (peers != null && !isProven(session, true)) {
         peers.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
       }
     } catch (SSLPeerUnverifiedException e) {

@@ -7,6 +7,7 @@ import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.ReferenceCountedOpenSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.raftwire.CheckReturnValue;
 import io.raftwire.InternalApi;
@@ -103,7 +104,7 @@ public final class PeerTls {
    *
    * <p>Each line of the file is the output of {@code openssl rand -base64 32}. The first secret
    * identifies this process, and all of them are trusted, so a secret can be rotated. A started
-   * transport reloads the file every second.
+   * transport reloads the file every second. A pipe is read only once.
    *
    * <p>Any client of the port sees the secret's fingerprint, and can test guesses against the
    * member's certificate. So a text or a pattern is refused as a secret. Never use the hash of a
@@ -122,7 +123,8 @@ public final class PeerTls {
    * </ul>
    *
    * @param file at most 4 KiB of UTF-8
-   * @param hosts this member's names or addresses; needed only if an etcd dials it
+   * @param hosts this member's names or addresses; needed only for callers that verify them, such
+   *     as etcd and curl
    * @throws IllegalArgumentException if the file is unreadable, or a secret is malformed or weak.
    *     The message never contains a secret.
    */
@@ -130,7 +132,10 @@ public final class PeerTls {
     List<String> names = List.of(hosts);
     return load(
         file.toString(),
-        last -> SecretFile.read(file).credentials(names, last),
+        last ->
+            last != null && Credentials.isPipe(file)
+                ? last
+                : SecretFile.read(file).credentials(names, last),
         SECRET_CHECK_INTERVAL,
         false);
   }
@@ -139,9 +144,10 @@ public final class PeerTls {
    * Like {@link #fromSecret}, for the contents of such a file, as from an environment variable.
    * Commas or spaces may separate the secrets. Each step of a rotation then needs a restart.
    */
-  public static PeerTls fromSecretText(String secrets) {
+  public static PeerTls fromSecretText(String secrets, String... hosts) {
+    List<String> names = List.of(hosts);
     Secrets given = new Secrets("the given secret", Objects.requireNonNull(secrets, "secrets"));
-    return load(given.source(), last -> given.credentials(List.of(), last), Duration.ZERO, false);
+    return load(given.source(), last -> given.credentials(names, last), Duration.ZERO, false);
   }
 
   /**
@@ -316,6 +322,35 @@ public final class PeerTls {
   @InternalApi
   public void closeOnceDistrusted(Channel channel) {
     shared.track(channel);
+  }
+
+  /**
+   * Returns what shows the other end of a connection that this one has its first secret, or 0
+   * unless a rotation is in progress. Call it on the connection's event loop.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public long proveSecret(Channel channel) {
+    List<SecretProof> proofs = current().proofs();
+    SslHandler tls = proofs.size() > 1 ? channel.pipeline().get(SslHandler.class) : null;
+    return tls == null
+        ? 0
+        : proofs.getFirst().ofOwn(tls.engine().getSession(), tls.engine().getUseClientMode());
+  }
+
+  /**
+   * Takes what {@link #proveSecret} has returned at the other end. The connection is then trusted
+   * for as long as that secret is. Call it on the connection's event loop.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public static void receiveProof(Channel channel, long proof) {
+    SslHandler tls = proof == 0 ? null : channel.pipeline().get(SslHandler.class);
+    if (tls != null) {
+      SecretProof.receive(tls.engine().getSession(), proof);
+    }
   }
 
   /**

@@ -48,16 +48,16 @@ record PemFiles(
    * @throws IllegalArgumentException if a file is missing or invalid
    */
   Credentials load(@Nullable Credentials last) {
-    PemFile own = PemFile.read("certificate", certificate);
-    PemFile secret = PemFile.read("key", key);
+    PemFile own = read("certificate", certificate, last);
+    PemFile secret =
+        key.equals(certificate) ? new PemFile("key", key, own.text()) : read("key", key, last);
     PemFile dialing =
         clientCertificate.equals(certificate)
             ? own
-            : PemFile.read("client certificate", clientCertificate);
-    PemFile dialingSecret = clientKey.equals(key) ? secret : PemFile.read("client key", clientKey);
-    PemFile ca = trustedCa == null ? null : PemFile.read("trusted CA", trustedCa);
-    PemFile crl =
-        revocationLists == null ? null : PemFile.read("revocation lists", revocationLists);
+            : read("client certificate", clientCertificate, last);
+    PemFile dialingSecret = clientKey.equals(key) ? secret : read("client key", clientKey, last);
+    PemFile ca = trustedCa == null ? null : read("trusted CA", trustedCa, last);
+    PemFile crl = revocationLists == null ? null : read("revocation lists", revocationLists, last);
     List<@Nullable PemFile> files = Arrays.asList(own, secret, dialing, dialingSecret, ca, crl);
     if (last != null && last.files().equals(files)) {
       return last;
@@ -95,9 +95,27 @@ record PemFiles(
       List<X509Certificate> paths =
           Stream.of(chain, clientChain).map(peers::path).flatMap(List::stream).toList();
       return new Credentials(
-          files, server.build(), client.build(), clientAuth, peers, List.of(authorities), paths);
+          files,
+          server.build(),
+          client.build(),
+          clientAuth,
+          peers,
+          List.of(authorities),
+          paths,
+          List.of());
     } catch (IOException | GeneralSecurityException e) {
       throw own.invalid("a matching certificate, key and CA", e);
     }
+  }
+
+  private static PemFile read(String purpose, Path path, @Nullable Credentials last) {
+    if (last != null && Credentials.isPipe(path)) {
+      for (Object file : last.files()) {
+        if (file instanceof PemFile known && known.purpose().equals(purpose)) {
+          return known;
+        }
+      }
+    }
+    return PemFile.read(purpose, path);
   }
 }

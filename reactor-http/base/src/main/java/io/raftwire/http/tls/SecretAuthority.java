@@ -30,6 +30,7 @@ import java.util.List;
 import javax.crypto.KDF;
 import javax.crypto.KeyAgreement;
 import javax.crypto.spec.HKDFParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
 import javax.net.ssl.KeyManagerFactory;
 import javax.security.auth.x500.X500Principal;
 
@@ -55,6 +56,7 @@ final class SecretAuthority {
 
   private final CertificateWriter writer;
   private final X509Certificate certificate;
+  private final SecretProof proof;
 
   SecretAuthority(byte[] secret) throws GeneralSecurityException {
     AlgorithmParameters named = AlgorithmParameters.getInstance("EC");
@@ -65,8 +67,11 @@ final class SecretAuthority {
     BigInteger scalar = bits.mod(curve.getOrder().subtract(BigInteger.ONE)).add(BigInteger.ONE);
     PrivateKey key =
         KeyFactory.getInstance("EC").generatePrivate(new ECPrivateKeySpec(scalar, curve));
-    String fingerprint = HexFormat.of().formatHex(hkdf(secret, "raftwire peer ca name v1", 4));
-    this.writer = new CertificateWriter(new X500Principal(NAME_PREFIX + fingerprint), key);
+    byte[] fingerprint = hkdf(secret, "raftwire peer ca name v1", 4);
+    X500Principal name = new X500Principal(NAME_PREFIX + HexFormat.of().formatHex(fingerprint));
+    this.writer = new CertificateWriter(name, key, fingerprint);
+    this.proof =
+        new SecretProof(new SecretKeySpec(hkdf(secret, "raftwire proof v1", 32), "HmacSHA256"));
     this.certificate = selfSigned(writer, publicKeyCandidates(key, curve));
   }
 
@@ -84,6 +89,10 @@ final class SecretAuthority {
 
   X509Certificate certificate() {
     return certificate;
+  }
+
+  SecretProof proof() {
+    return proof;
   }
 
   /** Issues a certificate for a new key, which is valid for the given names and addresses. */

@@ -31,8 +31,9 @@ record Secrets(String source, String text) {
   // A few dozen secrets. A rotation needs two.
   static final int MAX_LENGTH = 4096;
 
-  // Files that are concatenated may have no final newline, or a byte order mark each.
-  private static final Pattern SEPARATOR = Pattern.compile("[\\s,\\uFEFF]+|(?<==)");
+  // Files that are concatenated may have no final newline, or a byte order mark each. A variable
+  // may have its line breaks as escapes.
+  private static final Pattern SEPARATOR = Pattern.compile("[\\s,\\uFEFF]+|\\\\[nr]|(?<==)");
 
   // The last character of an encoder's output has two unused bits, which are zero.
   private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=");
@@ -66,7 +67,8 @@ record Secrets(String source, String text) {
           true,
           peers,
           List.of(trusted),
-          List.of());
+          List.of(),
+          all.stream().map(SecretAuthority::proof).toList());
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalStateException("TLS: " + e + " (expected: a JDK with TLS 1.3 and P-256)", e);
     }

@@ -28,15 +28,33 @@ final class Handshake {
   }
 
   static Handshake between(PeerTls dialler, PeerTls listener) {
+    Handshake done = open(dialler, listener);
+    done.close();
+    return done;
+  }
+
+  /** Like {@link #between}, but leaves both channels open. */
+  static Handshake open(PeerTls dialler, PeerTls listener) {
     UnpooledByteBufAllocator allocator = UnpooledByteBufAllocator.DEFAULT;
     Endpoint one = new Endpoint(dialler.clientContext().newHandler(allocator, "127.0.0.1", 2380));
     Endpoint two = new Endpoint(listener.serverContext().newHandler(allocator));
     while (one.sendTo(two) || two.sendTo(one)) {
       // Until neither side has pending output.
     }
-    one.channel.finishAndReleaseAll();
-    two.channel.finishAndReleaseAll();
     return new Handshake(one, two);
+  }
+
+  void close() {
+    dialler.channel.finishAndReleaseAll();
+    listener.channel.finishAndReleaseAll();
+  }
+
+  EmbeddedChannel client() {
+    return dialler.channel;
+  }
+
+  EmbeddedChannel server() {
+    return listener.channel;
   }
 
   /** Asserts that the handshake succeeds in both directions. */

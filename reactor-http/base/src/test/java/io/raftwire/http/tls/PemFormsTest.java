@@ -162,6 +162,14 @@ class PemFormsTest {
   }
 
   @Test
+  void lineBreaksMayBeEscapes() throws Exception {
+    for (Path file : all()) {
+      write(file, '"' + read(file).replace("\r", "\\r").replace("\n", "\\n") + '"');
+    }
+    assertConnects();
+  }
+
+  @Test
   void aCaThatIsCommentedOutIsNotTrusted() throws Exception {
     String comment = pem(root).replaceAll("(?m)^", "# ");
     write(files.trustedCa(), text("\uFEFF".getBytes(UTF_8)) + comment + pem(otherRoot));

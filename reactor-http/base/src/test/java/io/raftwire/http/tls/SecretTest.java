@@ -17,6 +17,7 @@ import java.math.BigInteger;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.KeyFactory;
 import java.security.KeyPair;
@@ -31,6 +32,9 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -78,7 +82,9 @@ class SecretTest {
 
       assertThat(openssl(pem, "x509 -noout -pubkey -in ca.pem"))
           .isEqualTo(openssl(pem, "pkey -inform der -in ca.der -pubout"));
-      assertThat(openssl(pem, "verify -verify_hostname a.example -CAfile ca.pem peer.pem"))
+      assertThat(
+              openssl(
+                  pem, "verify -x509_strict -verify_hostname a.example -CAfile ca.pem peer.pem"))
           .isEqualTo("peer.pem: OK");
     }
   }
@@ -101,6 +107,45 @@ class SecretTest {
       assertThat(certificate.getNotAfter().toInstant()).isEqualTo("9999-12-31T23:59:59Z");
     }
     assertThat(tls(SECRET).expiry()).isEmpty();
+  }
+
+  @Test
+  void theCertificatesOfTheLastReleaseAreAccepted() throws Exception {
+    Path pem = export(SECRET);
+    // They have no key identifiers.
+    for (String name : List.of("ca.pem", "peer.pem", "peer.key")) {
+      try (InputStream in = getClass().getResourceAsStream("/secret-0.2.0/" + name)) {
+        Files.write(pem.resolve(name), in.readAllBytes());
+      }
+    }
+    Handshake.assertMutuallyAccepted(fromPem(pem), tls(SECRET));
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aReloadKeepsWhatAPipeHasGiven() throws Exception {
+    Path pem = export(SECRET);
+    PeerTls secret = PeerTls.fromSecret(pipe(file(SECRET)), "127.0.0.1");
+    Path both =
+        pipe(
+            file(
+                Files.readString(pem.resolve("peer.pem"))
+                    + Files.readString(pem.resolve("peer.key"))));
+    PeerTls files = PeerTls.fromPem(both, both).trustedCa(pem.resolve("ca.pem")).build();
+
+    assertThat(secret.reload()).isFalse();
+    assertThat(files.reload()).isFalse();
+    Files.writeString(pem.resolve("ca.pem"), "\n", StandardOpenOption.APPEND);
+    assertThat(files.reload()).isTrue();
+    Handshake.assertMutuallyAccepted(files, secret);
+  }
+
+  private static Path pipe(Path content) throws Exception {
+    String pipe = content + ".pipe";
+    assertThat(new ProcessBuilder("mkfifo", pipe).start().waitFor()).isZero();
+    new ProcessBuilder("cp", content.toString(), pipe).start();
+    return Path.of(pipe);
   }
 
   @Test
@@ -134,7 +179,7 @@ class SecretTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"%s", "%s\n", "%s\r\n", "\uFEFF%s\r\n", "\n  %s \t\n\n"})
+  @ValueSource(strings = {"%s", "%s\n", "%s\r\n", "\uFEFF%s\r\n", "\n  %s \t\n\n", "%s\\r\\n"})
   void theFormOfTheFileChangesNothing(String form) throws Exception {
     assertThat(tls(form.formatted(SECRET)).toString()).endsWith("[" + FINGERPRINT + "]");
     assertThat(tls(form.formatted(OTHER) + form.formatted(SECRET)).toString())

@@ -57,8 +57,8 @@ import reactor.util.context.ContextView;
  * Serves commands, queries, watches and, if allowed, feeds over HTTP, to a {@link
  * RaftHttpConnector} or to {@code curl}, and nothing else. Its event loops and its limits are
  * separate from those of the peer port. If other machines can reach it, it needs {@linkplain
- * Builder#tls a secret or client certificates}, or an {@link Authenticator}. Without an {@link
- * ClientPort.Authorizer}, every client that passes those may read and write all groups.
+ * Builder#tls a secret or client certificates}, or TLS and an {@link Authenticator}. Without an
+ * {@link ClientPort.Authorizer}, every client that passes those may read and write all groups.
  *
  * <h2>Credentials that change</h2>
  *
@@ -66,7 +66,7 @@ import reactor.util.context.ContextView;
  * exchanges and watches within about a second. Credentials that the authenticator no longer accepts
  * lose their watches within about 5 s. Both are denied at the next HTTP request. The watches of an
  * exchange must belong to the principal of its latest token. A {@code RaftClient} with renewed
- * credentials continues on a new connection.
+ * credentials continues on a new connection. Its exchange survives the rotation of a secret.
  *
  * <p>All other changes take effect at the max age, which is 9 to 11 minutes. They include the
  * authorizer's rules for a running watch or feed, the contexts of {@link PeerTls#update}, and the
@@ -110,6 +110,9 @@ import reactor.util.context.ContextView;
  * <p>A load balancer may reuse a connection. So the connection counts as a new one after a request
  * of another principal, a health check or an invalid request.
  *
+ * <p>TLS handshakes are admitted one after the other. Each has 5 s from its admission, and a caller
+ * has 5 s for its first byte.
+ *
  * <p>A host lets 4,096 single requests wait for a replica, for example during an election. Further
  * ones fail at once with 503 if no replica is ready. Immutable.
  */
@@ -144,7 +147,8 @@ public final class RaftHttpClientPort implements ClientPort {
   private final @Nullable PeerTls tls;
   private final Authenticator authenticator;
   private final @Nullable Authorizer authorizer;
-  private final boolean needsNoCertificate;
+  private final boolean hasAuthenticator;
+  private final boolean trustsNetwork;
   private final boolean allowFeeds;
   private final int maxConnections;
   private final int maxWatches;
@@ -163,7 +167,8 @@ public final class RaftHttpClientPort implements ClientPort {
     this.authorizer = builder.authorizer;
     this.maxConnections = builder.maxConnections;
     this.authenticator = Objects.requireNonNullElse(builder.authenticator, byCertificate(tls));
-    this.needsNoCertificate = builder.allowUnauthenticated || builder.authenticator != null;
+    this.hasAuthenticator = builder.authenticator != null;
+    this.trustsNetwork = builder.allowUnauthenticated;
     this.allowFeeds = builder.allowFeeds;
     this.maxWatches = builder.maxWatches;
     this.memoryBytes = builder.memoryBytes;
@@ -173,6 +178,10 @@ public final class RaftHttpClientPort implements ClientPort {
     if (tls != null && !listenUrls.urls().get(0).secure()) {
       throw new IllegalArgumentException(
           "client URL: " + listenUrls + " (expected: https, because tls is set)");
+    }
+    if (tls != null && tls.isFromSecret() && hasAuthenticator) {
+      throw new IllegalArgumentException(
+          "authenticator: set for a port with a secret (expected: a port with a certificate of its own); each holder of the secret could pose as the port, and read the tokens of the others");
     }
     config(MemberId.of(1)).build(); // Validates the other settings.
   }
@@ -207,7 +216,7 @@ public final class RaftHttpClientPort implements ClientPort {
     RaftHttpConfig.Builder config =
         RaftHttpConfig.builder(id, ClusterId.of(0))
             .listenUrls(listenUrls)
-            .allowUnauthenticated(needsNoCertificate)
+            .allowUnauthenticated(trustsNetwork || (hasAuthenticator && tls != null))
             .linkTimeout(timeout)
             .maxConnections(maxConnections);
     // Clients are behind NAT and proxies, so their certificates do not name their addresses.
@@ -251,6 +260,7 @@ public final class RaftHttpClientPort implements ClientPort {
         new Gate(
             principal -> context.services().of(principal, authorizer),
             this::authenticate,
+            tls == null ? channel -> 0 : tls::proveSecret,
             new Quota(maxConnections),
             new Quota(maxWatches),
             memory,
@@ -319,7 +329,7 @@ public final class RaftHttpClientPort implements ClientPort {
    * can point its own name there, and its GET then has no {@code Origin} that would be refused.
    */
   private void refuseRebinding(HttpServerRequest request) {
-    if (tls != null || needsNoCertificate || !request.uri().contains("/applied")) {
+    if (tls != null || hasAuthenticator || trustsNetwork || !request.uri().contains("/applied")) {
       return;
     }
     String host = request.requestHeaders().get("Host", "localhost").replaceFirst(":\\d*$", "");
@@ -414,6 +424,9 @@ public final class RaftHttpClientPort implements ClientPort {
      * anonymous. A certificate with an empty subject (RFC 5280, section 4.1.2.6) is named by its
      * DNS names, URIs and addresses, sorted and separated by spaces. A certificate without any of
      * them is denied.
+     *
+     * <p>For other machines, the port also needs {@link #tls} with a certificate of its own, or
+     * {@link #allowUnauthenticated}. A secret is refused, because each holder can pose as the port.
      */
     public Builder authenticator(Authenticator authenticator) {
       this.authenticator = Objects.requireNonNull(authenticator, "authenticator");
@@ -423,7 +436,7 @@ public final class RaftHttpClientPort implements ClientPort {
     /**
      * States that the network admits only trusted clients, as a firewall or a service mesh can.
      * Default: false, so that a port which other machines can reach is not bound without a secret,
-     * required client certificates or an authenticator.
+     * required client certificates, or an authenticator with TLS.
      */
     public Builder allowUnauthenticated(boolean allow) {
       this.allowUnauthenticated = allow;
@@ -497,8 +510,8 @@ public final class RaftHttpClientPort implements ClientPort {
     /**
      * Returns the port, which its node or host binds.
      *
-     * @throws IllegalArgumentException if a setting is out of range, or the scheme and {@link #tls}
-     *     disagree
+     * @throws IllegalArgumentException if a setting is out of range, if the scheme and {@link #tls}
+     *     disagree, or if there are both a secret and an authenticator
      */
     public RaftHttpClientPort build() {
       return new RaftHttpClientPort(this);

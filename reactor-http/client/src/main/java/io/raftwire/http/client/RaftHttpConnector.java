@@ -52,6 +52,11 @@ public final class RaftHttpConnector implements GroupConnector {
   private final Mono<Void> closeLoops;
 
   private RaftHttpConnector(Builder builder) {
+    PeerTls tls = builder.tls;
+    if (tls != null && tls.isFromSecret() && builder.authorization != null) {
+      throw new IllegalArgumentException(
+          "authorization: set for a connector with a secret (expected: one that trusts the CA of the ports); each holder of the secret could pose as a port, and read the token");
+    }
     // The requests carry no ids, so these are placeholders.
     RaftHttpConfig.Builder settings = RaftHttpConfig.builder(MemberId.of(1), ClusterId.of(0));
     LoopResources given = builder.loops;
@@ -63,7 +68,6 @@ public final class RaftHttpConnector implements GroupConnector {
     }
     // The application names the URLs, and needs both schemes while the client ports move to TLS.
     settings.allowUnauthenticated(true);
-    PeerTls tls = builder.tls;
     RaftHttpConfig config = (tls == null ? settings : settings.tls(tls)).build();
     PeerRecorder recorder = builder.recorder.unknownPeers(NO_ID);
     this.connector = new Connector(config, new PeerHeaders(config, ""), loops);
@@ -71,7 +75,12 @@ public final class RaftHttpConnector implements GroupConnector {
         new GroupClient(
             Endpoint.CLIENT_EXCHANGE,
             connector,
-            new GroupClient.Sender(recorder, url -> recorder, headers -> {}, builder.authorization),
+            new GroupClient.Sender(
+                recorder,
+                url -> recorder,
+                headers -> {},
+                builder.authorization == null ? () -> null : builder.authorization,
+                tls == null ? channel -> 0 : tls::proveSecret),
             builder.duplex,
             config.linkTimeout());
     this.tracer = builder.tracer;
@@ -108,7 +117,7 @@ public final class RaftHttpConnector implements GroupConnector {
   public static final class Builder {
     private @Nullable PeerTls tls;
     private @Nullable LoopResources loops;
-    private Supplier<? extends @Nullable String> authorization = () -> null;
+    private @Nullable Supplier<String> authorization;
     private boolean duplex = true;
     private ClientRecorder tracer = ClientRecorder.NONE;
     private TransportRecorder recorder = TransportRecorder.noop();
@@ -162,7 +171,11 @@ public final class RaftHttpConnector implements GroupConnector {
       return this;
     }
 
-    /** Returns a connector, which the caller closes. Reads the system's DNS configuration. */
+    /**
+     * Returns a connector, which the caller closes. Reads the system's DNS configuration.
+     *
+     * @throws IllegalArgumentException if there are both a secret and an {@link #authorization}
+     */
     public RaftHttpConnector build() {
       return new RaftHttpConnector(this);
     }

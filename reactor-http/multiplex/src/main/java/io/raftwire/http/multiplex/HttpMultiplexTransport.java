@@ -143,7 +143,11 @@ public final class HttpMultiplexTransport implements MultiplexTransport {
             Endpoint.FORWARD,
             resources.connector(),
             new GroupClient.Sender(
-                hosts.unknownPeers(), hosts::recorder, resources.headers()::identify, () -> null),
+                hosts.unknownPeers(),
+                hosts::recorder,
+                resources.headers()::identify,
+                () -> null,
+                channel -> 0),
             /* duplex= */ true,
             config.linkTimeout());
     RequestGuard guard =

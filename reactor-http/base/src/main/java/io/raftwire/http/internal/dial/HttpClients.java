@@ -107,6 +107,7 @@ public final class HttpClients {
               SocketMeter.of(channel, recorder);
               channels.add(channel);
               guard.track(channel);
+              channel.pipeline().addLast(new AddressTrial());
             })
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
         .option(ChannelOption.TCP_NODELAY, true)

@@ -10,6 +10,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.resolver.AddressResolver;
 import io.netty.resolver.AddressResolverGroup;
 import io.netty.resolver.InetNameResolver;
+import io.netty.resolver.InetSocketAddressResolver;
 import io.netty.resolver.ResolvedAddressTypes;
 import io.netty.resolver.dns.DnsNameResolver;
 import io.netty.resolver.dns.DnsNameResolverBuilder;
@@ -181,7 +182,21 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
 
   @Override
   protected AddressResolver<InetSocketAddress> newResolver(EventExecutor executor) {
-    return new Lookups((EventLoop) executor).asAddressResolver();
+    Lookups lookups = new Lookups((EventLoop) executor);
+    return new InetSocketAddressResolver(executor, lookups) {
+      @Override
+      protected void doResolveAll(InetSocketAddress name, Promise<List<InetSocketAddress>> result) {
+        Future<List<InetAddress>> all = lookups.resolveAll(name.getHostName());
+        all.addListener(
+            done -> {
+              if (all.isSuccess()) {
+                result.trySuccess(AddressTrial.attempts(all.getNow(), name.getPort()));
+              } else {
+                result.tryFailure(all.cause());
+              }
+            });
+      }
+    };
   }
 
   /** Returns a builder of DNS resolvers without a cache that run on the given event loop. */

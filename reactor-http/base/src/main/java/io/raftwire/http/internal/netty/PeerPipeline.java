@@ -29,8 +29,8 @@ import reactor.netty.NettyPipeline;
  * </pre>
  *
  * An accepted connection also has a handler on each side of TLS, which limit its control records,
- * and one above the meter, which checks its first byte. All methods are called on the connection's
- * event loop.
+ * and two above the meter, which check its first byte and queue its handshake. All methods are
+ * called on the connection's event loop.
  */
 public final class PeerPipeline {
 

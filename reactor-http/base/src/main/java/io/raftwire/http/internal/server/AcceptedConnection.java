@@ -249,6 +249,11 @@ public final class AcceptedConnection {
     return abandoned;
   }
 
+  /** Keeps a connection that has waited for its handshake from being the longest idle one. */
+  void markActive() {
+    lastActivityNanos = now();
+  }
+
   /** Records that the client presented a trusted certificate. */
   public void markAsPeer() {
     peer = true;

@@ -59,7 +59,9 @@ record Exposure(RaftHttpConfig config, boolean peerPort) {
     String secure =
         peerPort
             ? "give the transport " + SECRET.formatted("cluster.secret")
-            : "give the client port an authenticator, or " + SECRET.formatted("clients.secret");
+            : "an authenticator counts only with https and a certificate, since the network could"
+                + " read the tokens; or give the client port "
+                + SECRET.formatted("clients.secret");
     return secure + ", after \"openssl rand -base64 32\" has written that file; " + TRUSTED_NETWORK;
   }
 

@@ -4,6 +4,8 @@ package io.raftwire.http.internal.server;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
 import io.raftwire.PeerUrl;
@@ -55,6 +57,9 @@ public final class Listeners {
   // a clearer log message than a connection that is closed during a request.
   private static final Duration CLOSE_GRACE_PERIOD = Duration.ofMillis(300);
 
+  // With Netty's 16, a crowd would wait in the kernel's backlog, and give up there unnoticed.
+  private static final int ACCEPTS_PER_TURN = 128;
+
   // An IP address in any notation, or a name that is reserved for the loopback interface.
   private static final Pattern FIXED_HOST =
       Pattern.compile(
@@ -66,6 +71,7 @@ public final class Listeners {
   private final ReceiveBudget budget;
   private final List<DisposableServer> servers = new CopyOnWriteArrayList<>();
   private final Map<Channel, AcceptedConnection> connections = new ConcurrentHashMap<>();
+  private final Map<EventLoop, HandshakeQueue> handshakes = new ConcurrentHashMap<>();
   private final ChannelOwner accepted = new ChannelOwner();
   private final LogLimiter connectionLimitWarning = new LogLimiter();
   private final LogLimiter handshakeWarning = new LogLimiter();
@@ -171,7 +177,7 @@ public final class Listeners {
         ? server.secure(
             SslProvider.builder()
                 .sslContext(Objects.requireNonNull(config.tls()).serverContext())
-                .handshakeTimeout(config.linkTimeout())
+                .handshakeTimeout(Duration.ZERO) // The HandshakeQueue has the timeout.
                 .build())
         : server;
   }
@@ -184,6 +190,9 @@ public final class Listeners {
             .host(url.host())
             .port(url.port())
             .option(ChannelOption.SO_REUSEADDR, true)
+            .option(
+                ChannelOption.RECVBUF_ALLOCATOR,
+                new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(ACCEPTS_PER_TURN))
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true);
   }
@@ -214,7 +223,17 @@ public final class Listeners {
     AcceptedConnection connection =
         AcceptedConnection.accept(channel, config.linkTimeout(), budget);
     SslHandler tls = channel.pipeline().get(SslHandler.class);
-    // Each of the two goes to the front, so the meter also counts what the check refuses.
+    if (tls != null) {
+      handshakes
+          .computeIfAbsent(
+              channel.eventLoop(), loop -> new HandshakeQueue(loop, config.linkTimeout()))
+          .add(
+              channel,
+              tls.handshakeFuture(),
+              connection::markActive,
+              () -> onHandshakeTimeout(channel));
+    }
+    // Each handler goes to the front, so the meter also counts what the check refuses.
     channel.pipeline().addFirst(new SchemeCheck(tls != null, why -> warnOfHandshake(channel, why)));
     guard.count(channel);
     connections.put(channel, connection);
@@ -274,6 +293,11 @@ public final class Listeners {
       warnOfHandshake(
           connection.channel(), TlsFailures.explain(failure).orElse(Failures.text(failure)));
     }
+  }
+
+  private void onHandshakeTimeout(Channel channel) {
+    warnOfHandshake(channel, "it timed out after " + config.linkTimeout().toMillis() + " ms");
+    LingeringClose.closeAtOnce(channel);
   }
 
   private void warnOfHandshake(Channel channel, String cause) {

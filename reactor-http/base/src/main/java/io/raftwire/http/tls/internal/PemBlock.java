@@ -23,6 +23,9 @@ record PemBlock(String label, String der) {
       Pattern.compile("(?s)-----BEGIN ((?:(?!-----).)*+)-----((?:(?!-----).)*+)-----END \\1-----");
   private static final Pattern COMMENT = Pattern.compile("(?m)^[^!-~\r\n]*#.*");
 
+  // As in a value that was copied from JSON, or from an environment variable.
+  private static final Pattern ESCAPED_LINE_BREAK = Pattern.compile("\\\\[nr]");
+
   // An END line, or a full line of Base64 that begins a SEQUENCE.
   private static final Pattern REMAINS = Pattern.compile("-----END |\\bM[A-I][A-Za-z0-9+/]{62}");
 
@@ -44,7 +47,8 @@ record PemBlock(String label, String der) {
               + " PowerShell writes it, or DER mixed with PEM");
       return values;
     }
-    Matcher block = BLOCK.matcher(COMMENT.matcher(text).replaceAll(""));
+    String uncommented = COMMENT.matcher(text).replaceAll("");
+    Matcher block = BLOCK.matcher(ESCAPED_LINE_BREAK.matcher(uncommented).replaceAll("\n"));
     String rest = block.replaceAll("\n");
     require(!rest.contains("-----BEGIN"), "unterminated PEM block");
     require(!REMAINS.matcher(rest).find(), "PEM block without a BEGIN line");

@@ -31,7 +31,8 @@ public record PemFile(String purpose, Path path, String text) {
     try {
       return new PemFile(purpose, path, Files.readString(path, StandardCharsets.ISO_8859_1));
     } catch (IOException e) {
-      throw new IllegalArgumentException(purpose + ": " + path + " (expected: a readable file)", e);
+      throw new IllegalArgumentException(
+          purpose + ": " + path + " (expected: a readable file): " + e, e);
     }
   }
 

@@ -18,6 +18,7 @@ import io.raftwire.http.internal.netty.CorruptStreamException;
 import io.raftwire.http.internal.netty.Failures;
 import io.raftwire.http.internal.netty.LateSignals;
 import io.raftwire.http.internal.server.Endpoint;
+import io.raftwire.http.tls.PeerTls;
 import io.raftwire.internal.ReadTurn;
 import io.raftwire.internal.linkage.Linkage;
 import java.nio.charset.StandardCharsets;
@@ -32,6 +33,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +84,7 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
       Endpoint endpoint,
       boolean duplex,
       Supplier<? extends @Nullable String> authorization,
+      ToLongFunction<Channel> proofs,
       long silentTicks) {}
 
   private final Settings settings;
@@ -199,7 +202,7 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
     Future<?> timer =
         channel
             .eventLoop()
-            .scheduleWithFixedDelay(this::tick, interval, interval, TimeUnit.NANOSECONDS);
+            .scheduleWithFixedDelay(() -> tick(channel), interval, interval, TimeUnit.NANOSECONDS);
     ticks.update(() -> timer.cancel(false));
     // Reactor Netty would read the response only after the whole request.
     channel.config().setAutoRead(true);
@@ -269,10 +272,10 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
         : Status.NOT_RUNNING;
   }
 
-  private void tick() {
+  private void tick(Channel channel) {
     age++;
     FrameWriter open = writer;
-    int blockedTicks = open == null ? 0 : open.tick();
+    int blockedTicks = open == null ? 0 : open.tick(settings.proofs().applyAsLong(channel));
     silentTicks = uploading ? blockedTicks : readingPaused ? 0 : silentTicks + 1;
     // The response of a single request begins only once a proxy has passed all of that on.
     long limit = settings.silentTicks() * (settings.duplex() || responding != null ? 1 : 4);
@@ -435,8 +438,11 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
   public boolean accept(int type, long id, long length) {
     if (type != Frames.RESPONSE && (type != Frames.KEEPALIVE || length > 0)) {
       throw new CorruptStreamException("a frame of type %d and %d bytes".formatted(type, length));
+    } else if (type == Frames.KEEPALIVE) {
+      PeerTls.receiveProof(Objects.requireNonNull(responding), id);
+      return false;
     } else if (length <= MAX_RESPONSE_BYTES) {
-      return type == Frames.RESPONSE;
+      return true;
     }
     Call call = find(id);
     if (call != null && call.cancel()) {

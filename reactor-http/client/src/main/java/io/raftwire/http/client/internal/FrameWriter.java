@@ -50,6 +50,8 @@ final class FrameWriter {
   private boolean blocked;
   private boolean stopped;
   private boolean keepalive;
+  private long proof;
+  private boolean proofIsDue;
   // The ticks since a write has last completed.
   private int quietTicks;
 
@@ -113,6 +115,10 @@ final class FrameWriter {
     // The head of another frame usually fits into the rest of the chunk.
     while (chunk.readableBytes() < chunkBytes - 256) {
       if (rest.isEmpty()) {
+        if (proofIsDue) {
+          proofIsDue = false;
+          Frames.write(chunk, Frames.KEEPALIVE, proof, ByteString.EMPTY);
+        }
         ByteString body = source.next(chunk);
         if (body == null) {
           if (keepalive && !chunk.isReadable()) {
@@ -150,13 +156,18 @@ final class FrameWriter {
   }
 
   /**
-   * Writes a keepalive if the last interval had no write.
+   * Writes a keepalive if the last interval had no write, or if there is a new proof of a secret.
    *
+   * @param ownProof the result of {@code PeerTls.proveSecret}, or 0
    * @return for how many intervals the socket has been full
    */
-  int tick() {
+  int tick(long ownProof) {
+    if (ownProof != 0 && ownProof != proof) {
+      proof = ownProof;
+      proofIsDue = true;
+    }
     int quiet = quietTicks++;
-    if (quiet > 0) {
+    if (quiet > 0 || proofIsDue) {
       keepalive = true;
       drain();
     }

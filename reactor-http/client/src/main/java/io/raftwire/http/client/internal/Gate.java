@@ -24,6 +24,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -36,6 +37,7 @@ import reactor.core.publisher.Mono;
  * @param services returns the service of a principal
  * @param authenticator returns the principal of a certificate and an {@code Authorization} header,
  *     or null to deny it; it does not throw
+ * @param proofs returns the result of {@code PeerTls.proveSecret} for a connection, or 0
  * @param feeds their share of the bytes
  * @param refusals counts the refusals that are not yet written, which the bytes do not cover
  * @param recorder gets the statuses of the responses
@@ -46,6 +48,7 @@ import reactor.core.publisher.Mono;
 public record Gate(
     Function<String, GroupService> services,
     BiFunction<@Nullable X509Certificate, @Nullable String, @Nullable String> authenticator,
+    ToLongFunction<Channel> proofs,
     Quota connections,
     Quota watches,
     Quota bytes,

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.client.internal;
 
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerUrl;
@@ -20,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -47,12 +49,14 @@ public final class GroupClient implements GroupConnector {
    * @param recorders returns the recorder for the bytes of an exchange
    * @param identify adds the sender's ids to the headers of an exchange
    * @param authorization returns the credentials of the next request, on an event loop
+   * @param proofs returns the result of {@code PeerTls.proveSecret} for a connection, or 0
    */
   public record Sender(
       PeerRecorder unknown,
       Function<PeerUrl, PeerRecorder> recorders,
       Consumer<HttpHeaders> identify,
-      Supplier<? extends @Nullable String> authorization) {}
+      Supplier<? extends @Nullable String> authorization,
+      ToLongFunction<Channel> proofs) {}
 
   private final Endpoint endpoint;
   private final Sender sender;
@@ -76,7 +80,9 @@ public final class GroupClient implements GroupConnector {
     this.sender = sender;
     this.resolver = connector.resolver();
     long ticks = Math.max(MIN_SILENT_TICKS, linkTimeout.dividedBy(Frames.KEEPALIVE_INTERVAL) / 2);
-    this.settings = new ClientExchange.Settings(endpoint, duplex, sender.authorization(), ticks);
+    this.settings =
+        new ClientExchange.Settings(
+            endpoint, duplex, sender.authorization(), sender.proofs(), ticks);
     this.immediate = connector.newClients(sender.unknown());
     this.pooled = duplex ? immediate : connector.newClients(sender.unknown(), MAX_POOLED);
   }

@@ -17,6 +17,7 @@ import io.raftwire.http.internal.netty.CorruptStreamException;
 import io.raftwire.http.internal.netty.LateSignals;
 import io.raftwire.http.internal.server.LingeringClose;
 import io.raftwire.http.internal.server.ReceiveBudget;
+import io.raftwire.http.tls.PeerTls;
 import io.raftwire.internal.Wakeups;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -172,7 +173,9 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
     silentTicks = (reading || withholdsResponses()) && !bodyComplete ? silentTicks + 1 : 0;
     if (silentTicks > Math.max(MIN_TICKS, 2 * ticksPerTimeout)) {
       abort("the client is silent");
-    } else if (responding && writer.tick() > Math.max(MIN_TICKS, 12 * ticksPerTimeout)) {
+    } else if (responding
+        && writer.tick(gate.proofs().applyAsLong(channel))
+            > Math.max(MIN_TICKS, 12 * ticksPerTimeout)) {
       abort("the client does not read");
     }
     recentSessions.clear();
@@ -277,7 +280,9 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
     Call call = calls.get(id);
     if (type == Frames.AUTHORIZATION) {
       authorization = payload.length == 0 ? null : new String(payload, UTF_8);
-    } else if (call == null || type == Frames.KEEPALIVE) {
+    } else if (type == Frames.KEEPALIVE) {
+      PeerTls.receiveProof(channel, id);
+    } else if (call == null) {
       // The request has completed while the frame was on its way.
     } else if (type == Frames.CANCEL) {
       call.cancelled();

@@ -20,7 +20,8 @@ class ClientExchangeTest {
   @Test
   @SuppressWarnings("unchecked") // The proxy accepts any element.
   void aFeedIsNotWrittenBeforeItsDemandIsKnown() {
-    var settings = new ClientExchange.Settings(Endpoint.CLIENT_EXCHANGE, true, () -> null, 5);
+    var settings =
+        new ClientExchange.Settings(Endpoint.CLIENT_EXCHANGE, true, () -> null, _ -> 0, 5);
     ClientExchange exchange = new ClientExchange(settings, () -> {});
     List<Boolean> written = new ArrayList<>();
     Object sink =

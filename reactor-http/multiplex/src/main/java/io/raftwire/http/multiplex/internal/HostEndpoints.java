@@ -79,6 +79,7 @@ public final class HostEndpoints {
             new Gate(
                 principal -> service,
                 (certificate, authorization) -> "",
+                channel -> 0,
                 new Quota(Math.max(config.maxConnections(), Gate.defaultMaxConnections())),
                 new Quota(Gate.defaultMaxWatches()),
                 memory,
