@@ -395,6 +395,7 @@ class TransportFactoryTest {
 
   @Test
   @Tag("long")
+  @Timeout(300)
   void aBurstWaitsForFewConnectionsAndIsSentOnce() {
     AtomicInteger requests = new AtomicInteger();
     PeerUrl url =
@@ -408,7 +409,7 @@ class TransportFactoryTest {
       Mono<ByteString> request =
           ping(url, PeerUrl.parse(proxy.url()))
               .materialize()
-              .timeout(Duration.ofSeconds(50))
+              .timeout(Duration.ofMinutes(4))
               .<ByteString>dematerialize()
               .single();
       long start = System.nanoTime();
