@@ -123,7 +123,9 @@ final class TlsOptions {
       return null;
     }
     try {
-      return file.isEmpty() ? PeerTls.fromSecretText(text) : PeerTls.fromSecret(Path.of(file));
+      return file.isEmpty()
+          ? PeerTls.fromSecretText(text)
+          : PeerTls.fromSecret(orStandardInput(Path.of(file)));
     } catch (IllegalArgumentException e) {
       // The operator may have forgotten that the variable is set.
       throw new IllegalArgumentException(

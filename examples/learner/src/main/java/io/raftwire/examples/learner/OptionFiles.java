@@ -24,6 +24,7 @@ import picocli.CommandLine.Model.OptionSpec;
 final class OptionFiles {
 
   private static final Pattern SEPARATOR = Pattern.compile("=|\\h+(=\\h+)?");
+  private static final Pattern SECOND_OPTION = Pattern.compile("(^|\\h)\\p{Pd}+\\p{Alpha}");
   private static final String WITH_PASSWORD = "--user";
 
   private OptionFiles() {}
@@ -63,10 +64,13 @@ final class OptionFiles {
       }
       String name = parts[0];
       String value = parts.length > 1 ? parts[1] : "";
-      if (!known.containsKey(name)) {
+      OptionSpec option = known.get(name);
+      if (option == null) {
         throw invalid(file, number, "it does not begin with the name of an option");
-      } else if (!name.equals(WITH_PASSWORD) && value.matches(".*(^|\\h)--\\w.*")) {
+      } else if (!name.equals(WITH_PASSWORD) && SECOND_OPTION.matcher(value).find()) {
         throw invalid(file, number, "it has a second option");
+      } else if (option.arity().max() == 0 && !value.matches("(?i)|true|false")) {
+        throw invalid(file, number, name + " takes no value");
       }
       options.add(value.isEmpty() && !line.endsWith("=") ? name : name + "=" + value);
     }

@@ -242,6 +242,9 @@ class MainTest {
         "\u2013user root:sesame",
         "--count 3 --user root:sesame",
         "--leave --user=root:sesame",
+        "--leave root:sesame",
+        "--count 3 \u2013user root:sesame",
+        "--count 3 -uroot:sesame",
         "--name a --usr root:sesame"
       })
   void noErrorQuotesALineOfAFile(String line) throws Exception {

@@ -127,13 +127,14 @@ class ClosedByDefaultTest {
 
   @Test
   void noTokenGoesToAHolderOfTheClientsSecret() throws IOException {
-    PeerTls secret = secret("clients");
+    PeerTls exported = certificate("clients").trustedCa(pem("clients", "ca.pem")).build();
 
-    assertThatThrownBy(
-            clients("https").tls(secret).authenticator((certificate, token) -> "")::build)
-        .hasMessageContaining("could pose as the port");
-    assertThatThrownBy(RaftHttpConnector.builder().tls(secret).authorization(() -> "a")::build)
-        .hasMessageContaining("could pose as a port");
+    for (PeerTls tls : List.of(secret("clients"), exported)) {
+      assertThatThrownBy(clients("https").tls(tls).authenticator((certificate, token) -> "")::build)
+          .hasMessageContaining("could pose as the port");
+      assertThatThrownBy(RaftHttpConnector.builder().tls(tls).authorization(() -> "a")::build)
+          .hasMessageContaining("could pose as a port");
+    }
   }
 
   @ParameterizedTest

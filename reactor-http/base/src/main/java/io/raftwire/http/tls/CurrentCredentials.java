@@ -88,6 +88,7 @@ final class CurrentCredentials {
         .addListener(
             handshake -> {
               if (handshake.isSuccess()) {
+                SecretProof.keepOwnCertificate(tls.engine().getSession());
                 connections.put(channel, tls);
                 channel.closeFuture().addListener(done -> connections.remove(channel));
                 // The credentials may have changed during the handshake.

@@ -22,6 +22,7 @@ import java.security.interfaces.ECPublicKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -311,6 +312,22 @@ public final class PeerTls {
   @InternalApi
   public boolean isFromSecret() {
     return current().isFromSecret();
+  }
+
+  /**
+   * Returns whether each trusted peer can pose as this side: the credentials are a secret, or the
+   * PEM files that it has exported.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public boolean sharesSecret() {
+    Credentials now = current();
+    return now.isFromSecret()
+        || (now.clientAuth()
+            && !Collections.disjoint(
+                SecretAuthority.fingerprints(now.own()),
+                SecretAuthority.fingerprints(now.authorities())));
   }
 
   /**

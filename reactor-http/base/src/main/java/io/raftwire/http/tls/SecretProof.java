@@ -24,6 +24,24 @@ import org.jspecify.annotations.Nullable;
 record SecretProof(SecretKey key) {
 
   private static final String RECEIVED = SecretProof.class.getName();
+  private static final String OWN = RECEIVED + ".own";
+
+  /**
+   * Call it after a client's handshake. If BoringSSL resumes the session, that has its values, but
+   * no local certificate.
+   */
+  static void keepOwnCertificate(SSLSession session) {
+    Certificate[] own = session.getLocalCertificates();
+    if (own != null) {
+      session.putValue(OWN, own);
+    }
+  }
+
+  private static Certificate @Nullable [] ownCertificates(SSLSession session) {
+    return session.getValue(OWN) instanceof Certificate[] kept
+        ? kept
+        : session.getLocalCertificates();
+  }
 
   /** Keeps the latest proof of the other end. */
   static void receive(SSLSession session, long proof) {
@@ -33,7 +51,7 @@ record SecretProof(SecretKey key) {
   /** Returns the proof of this end, or 0 if the session lacks a certificate. */
   long ofOwn(SSLSession session, boolean isClient) {
     try {
-      return compute(isClient, session.getLocalCertificates(), session.getPeerCertificates());
+      return compute(isClient, ownCertificates(session), session.getPeerCertificates());
     } catch (GeneralSecurityException | SSLPeerUnverifiedException e) {
       return 0;
     }
@@ -44,7 +62,7 @@ record SecretProof(SecretKey key) {
     try {
       return session.getValue(RECEIVED) instanceof Long received
           && received
-              == compute(fromClient, session.getPeerCertificates(), session.getLocalCertificates());
+              == compute(fromClient, session.getPeerCertificates(), ownCertificates(session));
     } catch (GeneralSecurityException | SSLPeerUnverifiedException e) {
       return false;
     }

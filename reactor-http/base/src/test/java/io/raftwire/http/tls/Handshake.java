@@ -4,6 +4,7 @@ package io.raftwire.http.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -38,10 +39,20 @@ final class Handshake {
     UnpooledByteBufAllocator allocator = UnpooledByteBufAllocator.DEFAULT;
     Endpoint one = new Endpoint(dialler.clientContext().newHandler(allocator, "127.0.0.1", 2380));
     Endpoint two = new Endpoint(listener.serverContext().newHandler(allocator));
-    while (one.sendTo(two) || two.sendTo(one)) {
+    return new Handshake(one, two).exchange();
+  }
+
+  private Handshake exchange() {
+    while (dialler.sendTo(listener) || listener.sendTo(dialler)) {
       // Until neither side has pending output.
     }
-    return new Handshake(one, two);
+    return this;
+  }
+
+  /** Lets the server write, before which BoringSSL sends no ticket to resume the session. */
+  Handshake withTicket() {
+    listener.channel.writeOutbound(Unpooled.wrappedBuffer(new byte[1]));
+    return exchange();
   }
 
   void close() {

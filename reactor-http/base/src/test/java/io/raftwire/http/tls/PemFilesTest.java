@@ -181,13 +181,13 @@ class PemFilesTest {
     Path missing = directory.resolve("missing.pem");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> PeerTls.fromPem(missing, files.key()).build())
-        .withMessage("certificate: " + missing + " (expected: a readable file)");
+        .withMessageStartingWith("certificate: " + missing + " (expected: a readable file)");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> PeerTls.fromPem(files.certificate(), missing).build())
-        .withMessage("key: " + missing + " (expected: a readable file)");
+        .withMessageStartingWith("key: " + missing + " (expected: a readable file)");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> files.tls().trustedCa(missing).build())
-        .withMessage("trusted CA: " + missing + " (expected: a readable file)");
+        .withMessageStartingWith("trusted CA: " + missing + " (expected: a readable file)");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> files.tls().trustedCa(null).build())
         .withMessageContaining("because client certificates are required");

@@ -167,6 +167,8 @@ class PemFormsTest {
       write(file, '"' + read(file).replace("\r", "\\r").replace("\n", "\\n") + '"');
     }
     assertConnects();
+    assertRefused(
+        files.trustedCa(), "# A CA\\n" + read(files.trustedCa()).substring(1), "is one comment");
   }
 
   @Test

@@ -186,7 +186,7 @@ class RevocationTest {
   void theErrorNamesAnInvalidFile() throws Exception {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> listing().build())
-        .withMessage(
+        .withMessageStartingWith(
             "revocation lists: " + second.revocationLists() + " (expected: a readable file)");
     byte[] list = revocationList(ca, east);
     X509Bundle impostor = PemDirectory.ca("CN=peer-ca");

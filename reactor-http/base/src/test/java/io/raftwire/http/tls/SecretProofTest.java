@@ -46,7 +46,7 @@ class SecretProofTest {
   }
 
   private Handshake connect(PeerTls from) {
-    Handshake connection = Handshake.open(from, server).succeeds();
+    Handshake connection = Handshake.open(from, server).succeeds().withTicket();
     from.closeOnceDistrusted(connection.client());
     server.closeOnceDistrusted(connection.server());
     connections.add(connection);

@@ -179,9 +179,9 @@ public final class RaftHttpClientPort implements ClientPort {
       throw new IllegalArgumentException(
           "client URL: " + listenUrls + " (expected: https, because tls is set)");
     }
-    if (tls != null && tls.isFromSecret() && hasAuthenticator) {
+    if (tls != null && tls.sharesSecret() && hasAuthenticator) {
       throw new IllegalArgumentException(
-          "authenticator: set for a port with a secret (expected: a port with a certificate of its own); each holder of the secret could pose as the port, and read the tokens of the others");
+          "authenticator: set for a port with a secret, or with its PEM files (expected: a port with a certificate of its own); each holder of the secret could pose as the port, and read the tokens of the others");
     }
     config(MemberId.of(1)).build(); // Validates the other settings.
   }

@@ -53,9 +53,9 @@ public final class RaftHttpConnector implements GroupConnector {
 
   private RaftHttpConnector(Builder builder) {
     PeerTls tls = builder.tls;
-    if (tls != null && tls.isFromSecret() && builder.authorization != null) {
+    if (tls != null && tls.sharesSecret() && builder.authorization != null) {
       throw new IllegalArgumentException(
-          "authorization: set for a connector with a secret (expected: one that trusts the CA of the ports); each holder of the secret could pose as a port, and read the token");
+          "authorization: set for a connector with a secret, or with its PEM files (expected: one that trusts the CA of the ports); each holder of the secret could pose as a port, and read the token");
     }
     // The requests carry no ids, so these are placeholders.
     RaftHttpConfig.Builder settings = RaftHttpConfig.builder(MemberId.of(1), ClusterId.of(0));

@@ -3,6 +3,7 @@
 package io.raftwire.http.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftwire.PeerUrl;
@@ -10,6 +11,7 @@ import io.raftwire.http.client.RaftHttpClientPort;
 import io.raftwire.http.client.RaftHttpConnector;
 import io.raftwire.http.tls.PeerTls;
 import io.raftwire.http.tls.SecretFile;
+import io.raftwire.raft.client.AccessDeniedException;
 import io.raftwire.raft.client.RaftClient;
 import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.testkit.TcpProxy;
@@ -98,7 +100,8 @@ class ClientCrowdTest extends FeedFixture {
     String old = Files.readString(secret);
     SecretFile.create(root.resolve("new.secret"));
     String next = Files.readString(root.resolve("new.secret"));
-    var former = client(ports.getFirst(), PeerTls.fromSecretText(old));
+    // It trusts the new secret, so the port must be the one that refuses.
+    var former = client(ports.getFirst(), PeerTls.fromSecretText(old + next));
     assertThat(former.propose("a").block()).isOne();
     try (TcpProxy proxy = new TcpProxy(ports.getFirst())) {
       var client = client(PeerUrl.parse(proxy.url()).port(), clientTls);
@@ -117,7 +120,12 @@ class ClientCrowdTest extends FeedFixture {
                 return proxy.accepted() == connections;
               });
     }
-    assertThat(former.propose("a").toFuture()).failsWithin(Duration.ofSeconds(3));
+    await()
+        .atMost(WAIT)
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(former.propose("a")::block)
+                    .isInstanceOf(AccessDeniedException.class));
   }
 
   /** Sends commands for longer than the port needs to check the credentials of an exchange. */

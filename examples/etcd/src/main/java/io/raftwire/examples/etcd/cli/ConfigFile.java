@@ -130,7 +130,8 @@ final class ConfigFile {
   private void set(String key, @Nullable String flag, Node value) {
     Class<?> type = flag == null ? null : flags.type(flag);
     if (flag == null || type == null) {
-      unknown.add(key);
+      // Without a space after the colon, a key can include its value.
+      unknown.add(key.split("[:=\\s]", 2)[0]);
     } else if (!value.getTag().equals(Tag.NULL)) {
       String text = LIST.matcher(flag).matches() ? list(key, value) : scalar(key, type, value);
       // In the file only, etcd replaces these two zero values with the defaults.

@@ -104,10 +104,14 @@ public final class PeerDialer {
 
   private SslProvider provider(SslContext context, boolean verifyHostName) {
     String algorithm = verifyHostName ? "HTTPS" : NO_IDENTIFICATION;
+    HandshakeBackoff timeout = new HandshakeBackoff(handshakeTimeout);
     return SslProvider.builder()
         .sslContext(context)
-        .handshakeTimeout(handshakeTimeout)
-        .handlerConfigurator(handler -> identify(handler.engine(), algorithm))
+        .handlerConfigurator(
+            handler -> {
+              timeout.apply(handler);
+              identify(handler.engine(), algorithm);
+            })
         .build();
   }
 

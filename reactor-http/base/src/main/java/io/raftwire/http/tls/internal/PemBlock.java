@@ -52,6 +52,9 @@ record PemBlock(String label, String der) {
     String rest = block.replaceAll("\n");
     require(!rest.contains("-----BEGIN"), "unterminated PEM block");
     require(!REMAINS.matcher(rest).find(), "PEM block without a BEGIN line");
+    require(
+        block.reset().find() || !text.contains("\\n-----BEGIN"),
+        "the file is one comment, since it begins with # and has \\n in place of line breaks");
     return block.reset().results().flatMap(one -> decode(one.group(1), one.group(2))).toList();
   }
 
