@@ -3,6 +3,7 @@
 package io.raftwire.internal;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.raftwire.internal.file.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -25,6 +26,8 @@ import reactor.util.context.Context;
 public abstract class BodyWriter extends BaseSubscriber<ByteBuf> {
   // With buffers of up to 64 KiB, a transfer holds at most 2 MiB.
   private static final int PREFETCH = 32;
+  // TLS delivers at most 16 KiB at a time, and a system call for each would cost more than a copy.
+  private static final int MAX_WRITE_BYTES = 256 << 10;
 
   private final MonoSink<Long> result;
   private final SerialTasks tasks;
@@ -115,30 +118,44 @@ public abstract class BodyWriter extends BaseSubscriber<ByteBuf> {
   private void writeQueued() throws IOException {
     writeScheduled.set(false);
     int count = buffers.size();
-    for (int i = 0; i < count; i++) {
-      writeNext();
+    if (count == 0) {
+      return;
     }
-    if (count > 0) {
+    ByteBuf gathered = ByteBufAllocator.DEFAULT.directBuffer(MAX_WRITE_BYTES);
+    try {
+      for (int i = 0; i < count; i++) {
+        gatherNext(gathered);
+      }
       request(count);
+      flush(gathered);
+    } finally {
+      gathered.release();
     }
   }
 
-  private void writeNext() throws IOException {
+  private void gatherNext(ByteBuf gathered) throws IOException {
     ByteBuf buffer = buffers.poll();
     if (buffer == null) {
       return;
     }
     try {
       // A cancellation may have released an earlier buffer. The gap would spoil a resumed file.
-      if (aborted) {
-        return;
-      }
-      bytes += buffer.readableBytes();
-      for (ByteBuffer part : buffer.nioBuffers()) {
-        write(part);
+      while (buffer.isReadable() && !aborted) {
+        gathered.writeBytes(buffer, Math.min(buffer.readableBytes(), gathered.writableBytes()));
+        if (!gathered.isWritable()) {
+          flush(gathered);
+        }
       }
     } finally {
       buffer.release();
+    }
+  }
+
+  private void flush(ByteBuf gathered) throws IOException {
+    if (gathered.isReadable()) {
+      bytes += gathered.readableBytes();
+      write(gathered.nioBuffer());
+      gathered.clear();
     }
   }
 

@@ -2,8 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.tls.internal;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolNegotiator;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import java.util.List;
@@ -16,6 +18,9 @@ import javax.net.ssl.SSLSessionContext;
  * be reloaded although servers and clients keep the context they were configured with.
  */
 public class CurrentSslContext extends SslContext {
+
+  // What the JDK puts into a record of TLS 1.3. Netty would copy the rest of a larger piece.
+  private static final int JDK_RECORD_BYTES = 16 * 1024 - 17;
 
   private final Supplier<SslContext> current;
 
@@ -59,12 +64,32 @@ public class CurrentSslContext extends SslContext {
 
   @Override
   protected SslHandler newHandler(ByteBufAllocator allocator, boolean startTls) {
-    return current.get().newHandler(allocator);
+    return tune(current.get().newHandler(allocator));
   }
 
   @Override
   protected SslHandler newHandler(
       ByteBufAllocator allocator, String host, int port, boolean startTls) {
-    return current.get().newHandler(allocator, host, port);
+    return tune(current.get().newHandler(allocator, host, port));
+  }
+
+  private static SslHandler tune(SslHandler handler) {
+    if (!(handler.engine() instanceof ReferenceCountedOpenSslEngine)) {
+      handler.setWrapDataSize(JDK_RECORD_BYTES);
+      handler.setCumulator(CurrentSslContext::cumulateOnHeap);
+    }
+    return handler;
+  }
+
+  // The JDK decrypts a direct buffer in steps of 512 bytes, which costs more than this copy.
+  private static ByteBuf cumulateOnHeap(ByteBufAllocator allocator, ByteBuf rest, ByteBuf read) {
+    try {
+      ByteBuf all = allocator.heapBuffer(rest.readableBytes() + read.readableBytes());
+      all.writeBytes(rest).writeBytes(read);
+      rest.release();
+      return all;
+    } finally {
+      read.release();
+    }
   }
 }
