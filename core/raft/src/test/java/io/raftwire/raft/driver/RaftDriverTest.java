@@ -524,7 +524,8 @@ class RaftDriverTest {
     Flux.range(0, 100).concatMap(i -> leader.raft.propose(MEGABYTE)).blockLast();
     cluster.pass(19_000);
     assertThat(leader.count).isEqualTo(100);
-    assertThat(follower.storage.lastIndex() - before).isEqualTo(16);
+    // The appends that the leader has held back arrive together, and at most 4 MiB are in flight.
+    assertThat(follower.storage.lastIndex() - before).isBetween(16L, 20L);
 
     follower.beforeApply = Mono.empty();
     cluster.pass(10_000);

@@ -134,6 +134,10 @@ public final class DriverLifecycle {
     threads.tasks.execute(
         () -> {
           if (stopped == null) {
+            // Not on the caller's thread, whose context the event loop would keep.
+            if (settings.scheduler() == null) {
+              next.shareEventLoop().ifPresent(threads.eventLoop::accept);
+            }
             transport.follow(transport.members());
           } else {
             threads.terminalSignals.execute(binding::dispose);
@@ -369,6 +373,11 @@ public final class DriverLifecycle {
     @Override
     public BackgroundReader reader() {
       return DriverLifecycle.this::read;
+    }
+
+    @Override
+    public void schedule(Runnable task, long nanos) {
+      threads.schedule(() -> report(current -> task.run()), nanos);
     }
 
     // On the save stage's thread, this precedes the writes that could lead to a file of that name.

@@ -23,6 +23,7 @@ import io.raftwire.raft.driver.DriverStatus.Condition;
 import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raft.driver.UpgradeRequiredException;
 import io.raftwire.raft.internal.rules.BackgroundReader;
+import io.raftwire.raft.internal.rules.DeferredMessages;
 import io.raftwire.raft.internal.rules.LogCheck;
 import io.raftwire.raftpb.ConfChangeV2;
 import io.raftwire.raftpb.Entry;
@@ -59,6 +60,9 @@ final class DriverLoop {
     /** Runs a function as a task, for another thread. It is empty after the termination. */
     Mono<Long> compute(LongSupplier function);
 
+    /** Runs a task after some nanoseconds, unless the driver has terminated. */
+    void schedule(Runnable task, long nanos);
+
     /** Deletes the file of a received snapshot, if it has one. */
     void discard(Snapshot snapshot);
 
@@ -93,6 +97,7 @@ final class DriverLoop {
   private final Readiness readiness;
   private final EmptyStart emptyStart;
   private final UnsureVotes unsureVotes;
+  private final DeferredMessages deferred;
   private final long storedCommit;
 
   private ClusterMembers members = ClusterMembers.EMPTY;
@@ -132,6 +137,9 @@ final class DriverLoop {
     commits = new ApplyQueue(node, config.electionTicks(), settings, stages, this::checkpoint);
     restores = new Restores(commits::passed, output::discard);
     readiness = new Readiness(config, reads);
+    deferred =
+        new DeferredMessages(
+            node, config.thrifty() ? leadership::isLeader : () -> false, output::schedule);
   }
 
   // A member that has voted has an empty log, but must not go back to the first term.
@@ -201,6 +209,9 @@ final class DriverLoop {
     emptyStart.processed(message);
     if (!emptyStart.mayLead()) {
       node.setMayLead(false); // The next message of this burst may be a transfer.
+    }
+    if (message.getType() == MsgAppResp) {
+      deferred.progressed();
     }
     if (message.getType() == MsgAppResp || message.getType() == MsgHeartbeatResp) {
       followers.responded(message);
@@ -408,6 +419,9 @@ final class DriverLoop {
         changeMembers(entry);
       }
       commits.add(entry, members);
+    }
+    if (!ready.committedEntries().isEmpty()) {
+      deferred.progressed();
     }
     ClusterMembers after = members;
     if (!after.equals(before)) {

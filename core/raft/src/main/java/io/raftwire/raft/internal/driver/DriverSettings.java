@@ -51,6 +51,7 @@ public record DriverSettings(
             .earlierSnapshots(true);
     customizer.accept(settings);
     RaftConfig chosen = settings.build();
+    settings.thrifty(chosen.piggyback());
     // With its own applied index, a member would skip the changes of the members before it.
     if (chosen.applied() != 0 || !chosen.asyncStorageWrites() || !chosen.stepDownOnRemoval()) {
       throw new IllegalArgumentException(

@@ -8,6 +8,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import io.raftwire.internal.TransportThreads;
 import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raft.internal.concurrent.ElasticPool;
+import io.raftwire.raft.internal.concurrent.EventLoopOffer;
 import io.raftwire.raft.internal.concurrent.SerialExecutor;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -43,6 +44,9 @@ final class DriverThreads {
   /** Runs each task on a thread of its own, for what must not wait for any subscriber. */
   final Executor workers;
 
+  /** Takes the tasks once a transport is bound. */
+  final EventLoopOffer eventLoop = new EventLoopOffer();
+
   final Scheduler algorithm;
   final Scheduler saver;
   final Scheduler applier;
@@ -63,7 +67,8 @@ final class DriverThreads {
     applier = orCustom(TransportThreads.contextFree(name("apply")));
     timer = orCustom(TransportThreads.TIMER);
     Scheduler termination = TransportThreads.contextFree(name("termination"));
-    tasks = new SerialExecutor(burst -> run(algorithm, burst, terminate), afterBurst, terminate);
+    Executor own = burst -> run(algorithm, burst, terminate);
+    tasks = new SerialExecutor(burst -> eventLoop.execute(burst, own), afterBurst, terminate);
     results = pool("RESULTS", RESULTS, TransportThreads.nonBlocking(name("results")));
     terminalSignals =
         pool(

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.loop;
 
+import io.raftwire.raft.internal.rules.DeferredMessages;
 import io.raftwire.raft.internal.rules.ElectionPacer;
 import io.raftwire.raft.node.internal.leadership.LeaderContact;
-import io.raftwire.raft.node.internal.log.DeferredMessages;
 import io.raftwire.raft.node.internal.log.Divergence;
 import io.raftwire.raft.node.internal.peers.Peers;
 import io.raftwire.raft.node.internal.peers.RaftState;

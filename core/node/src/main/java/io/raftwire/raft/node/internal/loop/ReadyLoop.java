@@ -4,8 +4,8 @@ package io.raftwire.raft.node.internal.loop;
 
 import io.raftwire.internal.Wakeups;
 import io.raftwire.raft.Ready;
+import io.raftwire.raft.internal.rules.DeferredMessages;
 import io.raftwire.raft.internal.rules.ElectionPacer;
-import io.raftwire.raft.node.internal.log.DeferredMessages;
 import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raft.node.internal.read.Reads;
 import io.raftwire.raftpb.Message;

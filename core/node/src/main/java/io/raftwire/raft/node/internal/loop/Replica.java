@@ -8,6 +8,7 @@ import io.raftwire.raft.RaftConfig;
 import io.raftwire.raft.RawNode;
 import io.raftwire.raft.internal.event.RaftEvent;
 import io.raftwire.raft.internal.rules.BackgroundReader;
+import io.raftwire.raft.internal.rules.DeferredMessages;
 import io.raftwire.raft.internal.rules.ElectionPacer;
 import io.raftwire.raft.internal.rules.NonBlockingLog;
 import io.raftwire.raft.node.NodeStatus;
@@ -22,7 +23,6 @@ import io.raftwire.raft.node.internal.leadership.Health;
 import io.raftwire.raft.node.internal.leadership.LeaderContact;
 import io.raftwire.raft.node.internal.leadership.Leadership;
 import io.raftwire.raft.node.internal.leadership.Quiescence;
-import io.raftwire.raft.node.internal.log.DeferredMessages;
 import io.raftwire.raft.node.internal.log.Divergence;
 import io.raftwire.raft.node.internal.log.LogAppender;
 import io.raftwire.raft.node.internal.log.LogReads;
@@ -42,11 +42,13 @@ import io.raftwire.raft.node.internal.snapshot.SnapshotManager;
 import io.raftwire.raft.node.internal.snapshot.SnapshotReplicator;
 import io.raftwire.raft.node.internal.snapshot.SnapshotSpace;
 import io.raftwire.raft.node.internal.time.Timekeeper;
+import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.storage.internal.wal.GroupLog;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.raftpb.SnapshotMetadata;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -114,7 +116,13 @@ final class Replica {
     storage = new ReplicaLog(node, parts, state, peers, raftLog, reader, raftThread);
     logReads = new LogReads(node, stored, parts.onFailure());
     LogAppender appender = storage.appender();
-    var deferred = new DeferredMessages(node, state, raftThread, isThrifty(mode));
+    var deferred =
+        new DeferredMessages(
+            state.raft,
+            isThrifty(mode) ? state::isLeader : () -> false,
+            (task, nanos) ->
+                node.scheduler(Environment.Pool.RAFT)
+                    .schedule(() -> raftThread.execute(task), nanos, TimeUnit.NANOSECONDS));
     var divergence = new Divergence(node, state, applier, mode.isNative());
     var contact =
         new LeaderContact(

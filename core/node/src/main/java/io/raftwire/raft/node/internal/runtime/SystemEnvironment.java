@@ -3,6 +3,7 @@
 package io.raftwire.raft.node.internal.runtime;
 
 import io.raftwire.internal.ContextFreeScheduler;
+import io.raftwire.raft.internal.concurrent.EventLoopOffer;
 import io.raftwire.raft.internal.concurrent.SerialExecutor;
 import io.raftwire.raft.node.internal.concurrent.Isolation;
 import io.raftwire.raft.node.spi.Environment;
@@ -17,15 +18,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
@@ -50,7 +48,7 @@ public final class SystemEnvironment implements Environment {
   private final String owner;
   private final ThreadFactory threads = ContextFreeScheduler.threads("raftwire");
   private final Map<Integer, Scheduler> schedulers = new ConcurrentHashMap<>();
-  private final AtomicReference<@Nullable Executor> eventLoop = new AtomicReference<>();
+  private final EventLoopOffer eventLoop = new EventLoopOffer();
 
   // Guarded by this.
   private final List<ScheduledThreadPoolExecutor> executors = new ArrayList<>();
@@ -142,23 +140,13 @@ public final class SystemEnvironment implements Environment {
 
   @Override
   public void offerEventLoop(Executor offered) {
-    eventLoop.set(offered);
+    eventLoop.accept(offered);
   }
 
   // Each turn has one task, so that the event loop reads its streams between two bursts.
   // The scheduler has already handled what a task throws.
   private Executor onEventLoopOr(Executor own) {
-    return new SerialExecutor(turn -> submit(turn, own), 1, () -> {}, error -> {});
-  }
-
-  private void submit(Runnable turn, Executor own) {
-    Executor loop = eventLoop.get();
-    try {
-      (loop != null ? loop : own).execute(turn);
-    } catch (RejectedExecutionException stopped) {
-      eventLoop.compareAndSet(loop, null);
-      own.execute(turn);
-    }
+    return new SerialExecutor(turn -> eventLoop.execute(turn, own), 1, () -> {}, error -> {});
   }
 
   @Override

@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.raft.RaftConfig;
 import io.raftwire.raft.RawNode;
 import io.raftwire.raft.Ready;
+import io.raftwire.raft.internal.rules.DeferredMessages;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raftpb.Message;
@@ -53,7 +54,7 @@ class DeferredMessagesTest {
           appends wait for two delays at most | write, write, 5, write, 5, write, write, 20 | append@10 append@20 commit@20
           """)
   void script(String name, String script, String expected) {
-    DeferredMessages deferred = new DeferredMessages(replica.node, state, Runnable::run, true);
+    DeferredMessages deferred = deferred();
     lead();
 
     for (String step : script.split(", ", -1)) {
@@ -71,12 +72,17 @@ class DeferredMessagesTest {
   }
 
   @Test
-  void neitherAFollowerNorALeaderOnAHostSetsATimer() {
-    new DeferredMessages(replica.node, state, Runnable::run, true).progressed();
-    lead();
-    new DeferredMessages(replica.node, state, Runnable::run, false).progressed();
+  void aFollowerSetsNoTimer() {
+    deferred().progressed();
 
     assertThat(replica.timers.getScheduledTaskCount()).isZero();
+  }
+
+  private DeferredMessages deferred() {
+    return new DeferredMessages(
+        raft,
+        state::isLeader,
+        (task, nanos) -> replica.timers.schedule(task, nanos, TimeUnit.NANOSECONDS));
   }
 
   private void lead() {
