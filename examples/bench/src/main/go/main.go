@@ -92,9 +92,8 @@ func main() {
 	}
 	if sends {
 		e.connect()
-	} else {
-		fmt.Println("READY")
 	}
+	fmt.Println("READY")
 	for input := bufio.NewScanner(os.Stdin); input.Scan(); {
 		fmt.Println(e.measure(time.Duration(number(input.Text()))*time.Second, send))
 	}
@@ -184,7 +183,7 @@ func (e *endpoint) measure(atLeast time.Duration, work func() int) string {
 	e.roundTrips = nil
 	count := 0
 	start := time.Now()
-	for time.Since(start) <= atLeast {
+	for count == 0 || time.Since(start) <= atLeast {
 		count += work()
 	}
 	e.awaitAcks(e.sent)

@@ -47,7 +47,7 @@ import reactor.core.publisher.Sinks;
  * and the workload:
  *
  * <pre>
- * receive WORKLOAD...           print READY, and respond when the sender asks for it
+ * receive WORKLOAD...           respond when the sender asks for it
  * msgapp ENTRIES SIZE WINDOW    send MsgApps, with at most WINDOW of them unacknowledged
  * callback SIZE                 send each MsgApp from the callback of the last one's response
  * pipeline ENTRIES SIZE WINDOW  the same without streams, so that each message is a POST
@@ -56,9 +56,9 @@ import reactor.core.publisher.Sinks;
  * heartbeat [LIMIT]             the same, at most LIMIT bytes per second, and time heartbeats
  * </pre>
  *
- * A sender reads a duration in seconds from standard input, sends for that long, and waits for all
- * responses. It then prints the number of messages or MiB, the elapsed seconds, and the median and
- * 99th percentile of the round-trip time in microseconds.
+ * Both print READY once they are. A sender reads a duration in seconds from standard input, sends
+ * for that long, and waits for all responses. It then prints the number of messages or MiB, the
+ * elapsed seconds, and the median and 99th percentile of the round-trip time in microseconds.
  */
 final class Endpoint {
 
@@ -140,9 +140,8 @@ final class Endpoint {
     Step work = endpoint.step(workload);
     if (sends) {
       endpoint.connect();
-    } else {
-      System.out.println("READY");
     }
+    System.out.println("READY");
     BufferedReader input =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = input.readLine(); line != null; line = input.readLine()) {

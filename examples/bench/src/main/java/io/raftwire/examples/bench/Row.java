@@ -23,6 +23,7 @@ record Row(String name, String format, List<String> work) {
       List.of(
           msgApp("msgapp-64", 1, 64, 4000), // rafthttp queues 4,096 messages
           msgApp("msgapp-1k", 1, 1024, 2048),
+          msgApp("msgapp-1k-paused", 1, 1024, 2048),
           msgApp("msgapp-64x128", 64, 128, 512),
           msgApp("msgapp-64k", 1, 64 << 10, 512),
           msgApp("msgapp-1m", 1, 1 << 20, 32),
@@ -30,6 +31,8 @@ record Row(String name, String format, List<String> work) {
           new Row("callback-64", LATENCY, List.of("callback", "64")),
           new Row("pipeline-64", "%,.0f round trips/s", List.of("pipeline", "1", "64", "1")),
           new Row("snapshot-1g", "%,.0f MiB/s", List.of("snapshot")),
+          new Row("snapshot-1g-tmpfs", "%,.0f MiB/s", List.of("snapshot")),
+          new Row("snapshot-1g-first", "%,.0f MiB/s", List.of("snapshot")),
           new Row("fsync-1g", LATENCY, List.of("fsync")),
           new Row("heartbeat-1g", LATENCY, List.of("heartbeat")),
           new Row("heartbeat-1g-limited", LATENCY, List.of("heartbeat", "" + (100 << 20))));
@@ -62,6 +65,21 @@ record Row(String name, String format, List<String> work) {
 
   boolean snapshot() {
     return name.contains("-1g");
+  }
+
+  /** Returns whether the receiver writes to memory, so that no disk hides the transport's cost. */
+  boolean inMemory() {
+    return name.contains("-tmpfs");
+  }
+
+  /** Returns whether only the first step of two new processes counts. */
+  boolean cold() {
+    return name.contains("-first");
+  }
+
+  /** Returns whether a pause of a second precedes each second of the measurement. */
+  boolean paused() {
+    return name.contains("-paused");
   }
 
   /** Returns whether the contender can run this workload; rafthttp has no bandwidth limit. */

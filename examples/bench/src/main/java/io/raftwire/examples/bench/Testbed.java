@@ -37,6 +37,14 @@ final class Testbed {
   private static final String SNAPSHOT =
       "mkdir received && head -c 1073741824 /dev/urandom >snapshot && sync";
 
+  // A second directory, which differs only in where the receiver writes.
+  private static final String IN_MEMORY =
+      """
+      mkdir in-memory
+      ln -s ../snapshot ../cert.pem ../key.pem in-memory
+      ln -s "$(mktemp -d -p /dev/shm)" in-memory/received
+      """;
+
   private static final String NAMESPACES =
       """
       ip netns add raftwire-1
@@ -85,6 +93,9 @@ final class Testbed {
     if (rows.stream().anyMatch(Row::snapshot)) {
       testbed.shell(SNAPSHOT, "write 1 GiB to " + testbed.directory);
     }
+    if (rows.stream().anyMatch(Row::inMemory)) {
+      testbed.shell(IN_MEMORY, "create a directory in /dev/shm");
+    }
     if (separateNamespaces) {
       testbed.shell(NAMESPACES, "create network namespaces (expected: to run as root)");
     }
@@ -96,7 +107,7 @@ final class Testbed {
       if (separateNamespaces) {
         shell(DELETE_NAMESPACES, "delete the network namespaces");
       }
-      shell("rm -r \"$PWD\"", "delete " + directory);
+      shell("rm -r \"$PWD\" $(readlink in-memory/received)", "delete " + directory);
     } catch (IOException | InterruptedException e) {
       System.err.println(e.getMessage());
     }
@@ -135,14 +146,23 @@ final class Testbed {
       readLine(receiver);
       Process sender = start(1, row, contender, row.work());
       try {
-        send(sender, contender == Contender.GO_GO ? Math.min(warmup, MAX_GO_WARMUP) : warmup);
+        readLine(sender);
+        if (!row.cold()) {
+          send(sender, contender == Contender.GO_GO ? Math.min(warmup, MAX_GO_WARMUP) : warmup);
+        }
         Duration before = cpu(sender).plus(cpu(receiver));
-        String[] response = send(sender, seconds).split(" ", -1);
+        double count = 0;
+        double elapsed = 0;
+        String[] response = {};
+        for (int round = 0; round < (row.paused() ? seconds : 1); round++) {
+          Thread.sleep(row.paused() ? 1000 : 0);
+          response = send(sender, row.cold() ? 0 : row.paused() ? 1 : seconds).split(" ", -1);
+          count += Double.parseDouble(response[0]);
+          elapsed += Double.parseDouble(response[1]);
+        }
         Duration cpu = cpu(sender).plus(cpu(receiver)).minus(before);
-        double count = Double.parseDouble(response[0]);
-        double median = Double.parseDouble(response[2]);
         return new Result(
-            row.reportsLatency() ? median : count / Double.parseDouble(response[1]),
+            row.reportsLatency() ? Double.parseDouble(response[2]) : count / elapsed,
             Double.parseDouble(response[3]),
             cpu.toNanos() / 1e3 / count);
       } finally {
@@ -173,8 +193,9 @@ final class Testbed {
       Collections.addAll(command, "-cp", Workspace.classPath(contender == Contender.BASELINE));
       command.add(Endpoint.class.getName());
     }
+    Path files = row.inMemory() ? directory.resolve("in-memory") : directory;
     Collections.addAll(
-        command, directory.toString(), url(member, row.tls()), url(3 - member, row.tls()));
+        command, files.toString(), url(member, row.tls()), url(3 - member, row.tls()));
     command.addAll(work);
     ProcessBuilder builder = new ProcessBuilder(command);
     if (row.tls() && !row.needsCertificate(contender)) {

@@ -33,7 +33,10 @@ enum Library {
   RAFTWIRE_PLAIN("Raftwire"),
 
   /** Another build of Raftwire, whose benchmark jar the system property {@code baseline} names. */
-  BASELINE("Raftwire");
+  BASELINE("Raftwire"),
+
+  /** The composed service of that other build. */
+  COMPOSED_BASELINE("Composed");
 
   /** As in core/docs/deploy.md#jvm-options. */
   static final List<String> TUNED_OPTIONS =
@@ -73,8 +76,8 @@ enum Library {
   }
 
   private String adapterClass(String kind) {
-    if (this == COMPOSED) {
-      throw new IllegalArgumentException("--contenders: composed (expected: only with node)");
+    if (adapter.equals(COMPOSED.adapter)) {
+      throw new IllegalArgumentException("--contenders: " + this + " (expected: only with node)");
     }
     return Library.class.getPackageName() + "." + adapter + kind;
   }
@@ -153,7 +156,7 @@ enum Library {
   /** Returns the class path of its process. Those of the others contain none of our libraries. */
   private String classPath() throws IOException {
     if (isOurs()) {
-      return Workspace.classPath(this == BASELINE);
+      return Workspace.classPath(this == BASELINE || this == COMPOSED_BASELINE);
     }
     Path built = target();
     Path dependencies = built.resolve("classpath");

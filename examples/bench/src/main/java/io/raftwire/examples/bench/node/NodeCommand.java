@@ -41,7 +41,8 @@ import picocli.CommandLine.Command;
         raftwire has the defaults, which include client sessions, snapshots and log compaction.
 
         composed is a service as core/docs/compose.md shows it, with a snapshot every 100,000 \
-        commands and no sessions. It runs only if --contenders names it.
+        commands and no sessions. It runs only if --contenders names it. composed-baseline \
+        is that of the build in the system property baseline.
 
         sofajraft (1.4.1) has the defaults: Bolt, RocksDB and pipelining. It takes no \
         snapshots, and does not filter duplicates.
