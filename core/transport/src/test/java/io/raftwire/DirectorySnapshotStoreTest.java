@@ -19,7 +19,6 @@ import io.raftwire.raftpb.Snapshot;
 import io.raftwire.raftpb.SnapshotMetadata;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -313,7 +312,7 @@ class DirectorySnapshotStoreTest {
     ByteBuf full =
         new UnpooledHeapByteBuf(UnpooledByteBufAllocator.DEFAULT, 10, 10) {
           @Override
-          public ByteBuffer[] nioBuffers(int index, int length) {
+          public ByteBuf readerIndex(int index) {
             if (memory) {
               throw new OutOfMemoryError(text);
             }

@@ -108,6 +108,17 @@ public interface LogStorage {
   }
 
   /**
+   * Returns whether the algorithm may read this storage on an event loop, because only the read of
+   * an evicted entry blocks.
+   *
+   * @hidden
+   */
+  @InternalApi
+  default boolean suitsEventLoop() {
+    return false;
+  }
+
+  /**
    * Returns the latest snapshot, to be sent to a lagging member. Its data may be empty if it is
    * transferred out of band. The metadata must be complete, with the fields that etcd lacks.
    *

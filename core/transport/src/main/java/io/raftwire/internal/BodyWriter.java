@@ -24,7 +24,7 @@ import reactor.util.context.Context;
  * so those may block.
  */
 public abstract class BodyWriter extends BaseSubscriber<ByteBuf> {
-  // With buffers of up to 64 KiB, a transfer holds at most 2 MiB.
+  // With buffers of up to 64 KiB, a transfer queues at most 2 MiB.
   private static final int PREFETCH = 32;
   // TLS delivers at most 16 KiB at a time, and a system call for each would cost more than a copy.
   private static final int MAX_WRITE_BYTES = 256 << 10;

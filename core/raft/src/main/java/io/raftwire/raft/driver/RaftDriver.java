@@ -76,10 +76,10 @@ import reactor.core.scheduler.Scheduler;
  * <p><b>Threads.</b> All methods may be called from any thread, and none blocks. Each {@code Mono}
  * is cold. Each subscription is one request, except that all those of {@link #propose} share one.
  * The algorithm, the save stage and the apply stage each have a daemon thread, and the stages may
- * block theirs. The algorithm moves to the event loop of a bound transport that has loops of its
- * own. The results of requests arrive on a fourth thread. If a subscriber keeps it for 200 ms, a
- * spare thread takes over, up to 256. After a second, its stack is logged. The stages terminate on
- * a fifth, so their subscribers may wait for {@link #stop}.
+ * block theirs. With a {@code DiskStorage}, the algorithm moves to the event loop of a bound
+ * transport that has loops of its own. The results of requests arrive on a fourth thread. If a
+ * subscriber keeps it for 200 ms, a spare thread takes over, up to 256. After a second, its stack
+ * is logged. The stages terminate on a fifth, so their subscribers may wait for {@link #stop}.
  *
  * <p><b>Slow stages.</b> A slow stage delays no heartbeat. A call <i>hangs</i> once it has taken
  * four election timeouts more than twice the previous call, or up to twelve for a large batch. The

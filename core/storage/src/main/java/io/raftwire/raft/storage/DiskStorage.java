@@ -527,6 +527,15 @@ public final class DiskStorage implements FileBackedStorage, ManagedStorage {
     return disk().hasConfChange(from, to, pageBytes);
   }
 
+  /**
+   * @hidden
+   */
+  @InternalApi
+  @Override
+  public boolean suitsEventLoop() {
+    return true;
+  }
+
   /** Returns the latest snapshot, or empty if there is none yet. One in a file has no data. */
   @Override
   public Optional<Snapshot> snapshot() {

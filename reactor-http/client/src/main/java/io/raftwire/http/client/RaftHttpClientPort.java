@@ -188,7 +188,7 @@ public final class RaftHttpClientPort implements ClientPort {
 
   // Each holder of a secret can issue a certificate with any name.
   private static Authenticator byCertificate(@Nullable PeerTls tls) {
-    boolean named = tls != null && !tls.isFromSecret();
+    boolean named = tls != null && !tls.sharesSecret();
     return (certificate, authorization) ->
         named && certificate != null ? principalOf(certificate) : "";
   }

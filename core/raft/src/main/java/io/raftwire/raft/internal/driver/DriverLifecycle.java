@@ -135,7 +135,7 @@ public final class DriverLifecycle {
         () -> {
           if (stopped == null) {
             // Not on the caller's thread, whose context the event loop would keep.
-            if (settings.scheduler() == null) {
+            if (settings.scheduler() == null && settings.storage().suitsEventLoop()) {
               next.shareEventLoop().ifPresent(threads.eventLoop::accept);
             }
             transport.follow(transport.members());

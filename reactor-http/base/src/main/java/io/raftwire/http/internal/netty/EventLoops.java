@@ -28,6 +28,7 @@ public final class EventLoops {
   private final LoopResources streams;
   private final LinkThread links;
   private volatile @Nullable EventLoop shared;
+  private boolean closed;
 
   public EventLoops(RaftHttpConfig config) {
     this.provided = config.loopResources();
@@ -52,8 +53,9 @@ public final class EventLoops {
   }
 
   /** Puts all further streams on one loop. The application's loops may be busy with other work. */
-  public Optional<Executor> share() {
-    if (provided != null) {
+  public synchronized Optional<Executor> share() {
+    // Reactor Netty would create the loops again.
+    if (provided != null || closed) {
       return Optional.empty();
     }
     EventLoop loop = nextForStream();
@@ -100,6 +102,11 @@ public final class EventLoops {
     return provided != null
         ? links.stop()
         : Flux.concatDelayError(links.stop(), streams.disposeLater(), requests.disposeLater())
+            .doFirst(this::refuseSharing)
             .then();
+  }
+
+  private synchronized void refuseSharing() {
+    closed = true;
   }
 }
