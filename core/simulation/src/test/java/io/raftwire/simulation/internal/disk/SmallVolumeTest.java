@@ -63,7 +63,7 @@ class SmallVolumeTest {
 
   private void assertKeepsTheReserve(SnapshotStore store) {
     assertThatThrownBy(() -> store.save(MESSAGE, body(91)).block())
-        .hasMessageContainingAll("needs 10000 bytes", "100000 are reserved");
+        .hasMessageContainingAll("not enough free space", "100000 are reserved");
     assertThat(disk.free()).isEqualTo(CAPACITY);
 
     assertThat(store.save(MESSAGE, body(85)).block()).isEqualTo(850_000);
