@@ -52,12 +52,13 @@ import reactor.core.Exceptions;
           RAFTWIRE_ETCD_JAR    the jar; default: beside the script, or in ../target
           RAFTWIRE_ETCD_CACHE  the archive's directory; default: ~/.cache/raftwire-etcd
 
-        The launcher loads the classes from a class data archive. The first start with a new \
-        jar or JDK creates the archive in the background, by briefly running two members on \
+        The launcher loads the classes from an archive, the JDK's AOT cache. The first start with \
+        a new jar or JDK creates the archive in the background, by briefly running two members on \
         loopback. When you build an image, run "raftwire-etcd archive" instead. The archive's \
         directory may be read-only, and an empty RAFTWIRE_ETCD_CACHE means no archive. The \
         launcher ignores the directory if anyone but you and root can change it or one of its \
-        parents. The JVM ignores the archive with ZGC, or with a heap of 32 GiB or more.
+        parents. The JVM ignores the archive with ZGC, or with a heap of 32 GiB or more. The \
+        launcher omits it if your JVM options include -Xshare or an archive of your own.
 
         The heap starts small, and shrinks when it can. Its maximum stays the JVM's default, \
         which is a quarter of the machine's memory.

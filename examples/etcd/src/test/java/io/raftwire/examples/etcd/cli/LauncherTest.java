@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a POSIX shell")
 class LauncherTest {
 
-  private static final String ARCHIVE = "-XX:SharedArchiveFile=";
+  private static final String ARCHIVE = "-XX:AOTCache=";
 
   /** Prints its process ID and its arguments. A dump is counted, and waits while it is held. */
   private static final String JAVA =
@@ -36,7 +36,7 @@ class LauncherTest {
       case "$*" in *-jar*) ;; *)
         printf %s "$JAVA_TOOL_OPTIONS$JDK_JAVA_OPTIONS$_JAVA_OPTIONS" >>"$JAVA_HOME/inherited"
       esac
-      [ "$1" = -Xshare:dump ] || exit 0
+      [ "$1" = -XX:AOTMode=create ] || exit 0
       printf x >>"$JAVA_HOME/dumps"
       while [ -e "$JAVA_HOME/hold" ]; do sleep 0.1; done
       : >"${3#*=}"
@@ -109,6 +109,20 @@ class LauncherTest {
   }
 
   @Test
+  void jarThatChangesDuringTheTrainingGetsNoArchive() throws Exception {
+    Path hold = Files.createFile(jdk.resolve("hold"));
+    Process creation = start("archive");
+    try {
+      await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(jdk.resolve("dumps")));
+      Files.writeString(jar, "rebuilt");
+    } finally {
+      Files.delete(hold);
+    }
+    assertThat(output(creation, 1)).last().asString().contains("failed to create");
+    assertThat(cache).isEmptyDirectory();
+  }
+
+  @Test
   void refusesCacheThatOthersCanChange() throws Exception {
     String archive = ARCHIVE + run("archive").get(0);
     for (Path directory : List.of(cache, cache.getParent())) {
@@ -127,6 +141,19 @@ class LauncherTest {
   void startsWithoutUsableCache() throws Exception {
     environment.put("RAFTWIRE_ETCD_CACHE", jar.resolve("cache").toString());
     assertThat(run()).endsWith("-jar", jar.toString());
+  }
+
+  @Test
+  void theUsersOwnClassDataSharingWins() throws Exception {
+    String archive = ARCHIVE + run("archive").get(0);
+    for (String name : List.of("JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS")) {
+      for (String option : List.of("-Xshare:off", "-XX:SharedArchiveFile=a", "-XX:AOTCache=a")) {
+        environment.put(name, "-Xmx1g " + option);
+        assertThat(run()).doesNotContain(archive);
+      }
+      environment.put(name, "-Xmx1g");
+    }
+    assertThat(run()).contains(archive);
   }
 
   @Test
@@ -159,7 +186,7 @@ class LauncherTest {
     String[] names =
         await()
             .atMost(Duration.ofMinutes(1))
-            .until(cache.toFile()::list, all -> all.length == 1 && all[0].endsWith(".jsa"));
+            .until(cache.toFile()::list, all -> all.length == 1 && all[0].endsWith(".aot"));
     return cache.resolve(names[0]);
   }
 
