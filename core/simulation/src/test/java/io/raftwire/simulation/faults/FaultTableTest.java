@@ -11,6 +11,7 @@ import io.raftwire.raft.node.spi.Environment.Pool;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.simulation.faults.FaultCluster.Cut;
 import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -64,6 +65,7 @@ class FaultTableTest {
             3,
             c -> underWriters(c, () -> c.attempt(c.leader.service.stop()))));
     rows.add(new Row("a follower crashes", 3, FaultTableTest::followerCrashes));
+    rows.add(new Row("a thrifty leader's faster follower crashes", 3, FaultTableTest::thrifty));
     rows.add(new Row("the leader stops", 3, FaultTableTest::leaderStops));
     rows.add(new Row("the leader stops during a restore", 3, c -> leaderStopsDuringRestore(c, 0)));
     rows.add(
@@ -158,6 +160,34 @@ class FaultTableTest {
   private static void followerCrashes(FaultCluster c) {
     c.follower(0).crash();
     c.assertMajorityServesAfter(0);
+    c.assertNoElection();
+  }
+
+  /** The slower follower gets the same entries in fewer appends, and then completes the quorum. */
+  private static void thrifty(FaultCluster c) {
+    Member fast = c.follower(0);
+    Member deferred = c.follower(1);
+    deferred.thread(Pool.LOG).slowDown(nanos(0.002));
+    IntSummaryStatistics toFast = new IntSummaryStatistics();
+    IntSummaryStatistics toDeferred = new IntSummaryStatistics();
+    c.leader.loses =
+        m -> {
+          if (m.getEntriesCount() > 0) {
+            (m.getTo() == fast.id.value() ? toFast : toDeferred).accept(m.getEntriesCount());
+          }
+          return false;
+        };
+    c.await("the writes", 1, c.write(c.leader, 0).repeat(99).then());
+    c.run(0.02);
+    assertThat(toDeferred.getSum()).as("entries").isEqualTo(toFast.getSum());
+    assertThat(toDeferred.getCount()).as("appends").isLessThan(toFast.getCount() / 2);
+
+    CompletableFuture<Void> writes = c.write(c.leader, 0).repeat(99).then().toFuture();
+    c.run(0.003);
+    assertThat(writes).isNotDone();
+    fast.crash();
+    c.await("the writes after the crash", 1, Mono.fromFuture(writes));
+    c.assertEachWriteAppliedOnce(deferred);
     c.assertNoElection();
   }
 
