@@ -304,13 +304,8 @@ public final class PeerTls {
     return CurrentCredentials.keepApart(shared, clientPort.shared);
   }
 
-  /**
-   * Returns whether the credentials are from a secret, and so name no principal.
-   *
-   * @hidden
-   */
-  @InternalApi
-  public boolean isFromSecret() {
+  /** Returns whether the credentials are a secret itself, and not the PEM files of one. */
+  boolean isFromSecret() {
     return current().isFromSecret();
   }
 
