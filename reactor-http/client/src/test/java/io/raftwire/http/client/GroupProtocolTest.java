@@ -35,6 +35,7 @@ import io.raftwire.http.testkit.Member;
 import io.raftwire.http.testkit.RawClient;
 import io.raftwire.http.testkit.RawServer;
 import io.raftwire.http.tls.PeerTls;
+import io.raftwire.http.tls.SecretFile;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.RaftClient;
@@ -1245,6 +1246,23 @@ class GroupProtocolTest {
 
     assertThat(alice.exchange(url, request(Kind.QUERY, "q")).blockLast(WAIT)).isEqualTo(ok("q"));
     assertThat(principals).containsExactly("spiffe://example.org/alice");
+  }
+
+  @Test
+  void aPortWithThePemFilesOfASecretHasAnonymousClients(@TempDir Path directory) throws Exception {
+    Path secret = directory.resolve("secret");
+    SecretFile.create(secret);
+    SecretFile.export(secret, List.of("127.0.0.1"), directory);
+    PeerTls exported =
+        PeerTls.fromPem(directory.resolve("peer.pem"), directory.resolve("peer.key"))
+            .trustedCa(directory.resolve("ca.pem"))
+            .build();
+    bind(RaftHttpClientPort.builder("https://127.0.0.1:0").tls(exported));
+    RaftHttpConnector client = RaftHttpConnector.builder().tls(exported).build();
+    closing.add(client.close());
+
+    assertThat(client.exchange(url, request(Kind.QUERY, "q")).blockLast(WAIT)).isEqualTo(ok("q"));
+    assertThat(principals).containsExactly("");
   }
 
   @Test
