@@ -3,6 +3,7 @@
 package io.raftwire.group;
 
 import io.raftwire.CheckReturnValue;
+import io.raftwire.InternalApi;
 import io.raftwire.PeerUrl;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -30,6 +31,16 @@ public interface GroupConnector {
    */
   @CheckReturnValue
   Flux<GroupResponse> exchange(PeerUrl url, GroupRequest request);
+
+  /**
+   * Returns whether {@link #exchange} observes a {@link CommandBurst} in its subscriber's context.
+   *
+   * @hidden
+   */
+  @InternalApi
+  default boolean sendsBursts() {
+    return false;
+  }
 
   /** Closes the connections, which fails the pending requests. */
   @CheckReturnValue

@@ -10,6 +10,7 @@ import static io.raftwire.spring.Settings.required;
 
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
+import io.raftwire.group.ClientRecorder;
 import io.raftwire.http.client.RaftHttpConnector;
 import io.raftwire.metrics.MicrometerRecorder;
 import io.raftwire.metrics.node.ClientTracer;
@@ -37,7 +38,7 @@ final class Clients implements DisposableBean {
   private final PeerUrls urls;
   private final @Nullable Credential credential;
   private final MicrometerRecorder recorder;
-  private final ClientTracer tracer;
+  private final ClientRecorder tracer;
   private final Map<String, RaftClient<?, ?, ?, ?>> clients = new ConcurrentHashMap<>();
 
   Clients(ConfigurableListableBeanFactory beans, RaftwireProperties all, StopSignal stop) {
@@ -54,7 +55,8 @@ final class Clients implements DisposableBean {
     // A wrong value fails the start, even if the client is injected lazily.
     var unused = builder(Codecs.withoutQueries(Codec.BYTES, Codec.BYTES));
     recorder = MicrometerRecorder.builder(meters(beans)).build();
-    tracer = ClientTracer.of(observations(beans, all));
+    // A connector with a tracer sends no bursts.
+    tracer = all.observations() ? ClientTracer.of(observations(beans, all)) : ClientRecorder.NONE;
   }
 
   RaftClient<?, ?, ?, ?> get(DependencyDescriptor target) {

@@ -9,7 +9,9 @@ import io.raftwire.group.GroupConnector;
 import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
+import io.raftwire.group.GroupService;
 import io.raftwire.internal.TransportThreads;
+import io.raftwire.raft.client.internal.BurstSender;
 import io.raftwire.raft.client.internal.ClientSession;
 import io.raftwire.raft.client.internal.DefaultRaftGroup;
 import io.raftwire.raft.client.internal.OrderedCommands;
@@ -111,9 +113,11 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
     Hosts hosts = new Hosts(jitter, builder.requestTimeout, builder.readFromNearest);
     router = new RequestRouter(hosts, timers, jitter, builder.requestTimeout);
     long maxBytes = Runtime.getRuntime().maxMemory() / 4;
+    GroupService sender =
+        connector.sendsBursts() ? new BurstSender(router, timers, builder.requestTimeout) : router;
     session =
         new ClientSession(
-            builder.random.nextLong(), router, timers, builder.requestTimeout, maxBytes);
+            builder.random.nextLong(), sender, timers, builder.requestTimeout, maxBytes);
     refresh =
         router
             .exchange(PING)

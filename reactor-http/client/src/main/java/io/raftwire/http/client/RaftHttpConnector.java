@@ -4,6 +4,7 @@ package io.raftwire.http.client;
 
 import io.raftwire.CheckReturnValue;
 import io.raftwire.ClusterId;
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
@@ -38,7 +39,8 @@ import reactor.netty.resources.LoopResources;
  * port sets. That terminates its watches with {@code NOT_RUNNING}, so that the caller resumes them.
  * If a host name has several addresses, it starts at a random one, and uses the next one after a
  * failure. It observes {@link GroupConnector#MAX_WAIT}. Beyond 8,192 pending commands and queries
- * for one group, it refuses them as {@code OVERLOADED}. Thread-safe; signals on event loops.
+ * for one group, it refuses them as {@code OVERLOADED}; a client's burst of commands counts as one.
+ * Thread-safe; signals on event loops.
  */
 public final class RaftHttpConnector implements GroupConnector {
 
@@ -48,6 +50,7 @@ public final class RaftHttpConnector implements GroupConnector {
   private final Connector connector;
   private final GroupClient client;
   private final ClientRecorder tracer;
+  private final boolean duplex;
   private final Disposable certificates;
   private final Mono<Void> closeLoops;
 
@@ -84,6 +87,7 @@ public final class RaftHttpConnector implements GroupConnector {
             builder.duplex,
             config.linkTimeout());
     this.tracer = builder.tracer;
+    this.duplex = builder.duplex;
     this.certificates = tls == null ? () -> {} : tls.watch(NO_ID, builder.recorder);
   }
 
@@ -103,6 +107,17 @@ public final class RaftHttpConnector implements GroupConnector {
     return GroupSpan.around(
             tracer, PeerChannel.CLIENT, Direction.SEND, one -> client.exchange(url, one))
         .exchange(request);
+  }
+
+  /**
+   * With a tracer, each command needs a span and headers of its own.
+   *
+   * @hidden
+   */
+  @InternalApi
+  @Override
+  public boolean sendsBursts() {
+    return duplex && ClientRecorder.NONE.equals(tracer);
   }
 
   @CheckReturnValue
@@ -164,7 +179,10 @@ public final class RaftHttpConnector implements GroupConnector {
       return this;
     }
 
-    /** Sets the recorder that starts the {@link GroupSpan} of each request; by default, none. */
+    /**
+     * Sets the recorder that starts the {@link GroupSpan} of each request; by default, none. With
+     * one, a client sends each command as a request of its own, which lowers its max rate.
+     */
     public Builder tracer(ClientRecorder tracer) {
       Objects.requireNonNull(tracer, "tracer");
       this.tracer = RecorderGuard.of(ClientRecorder.class, tracer, ClientRecorder.NONE, "client");

@@ -96,7 +96,26 @@ public final class RequestRouter implements GroupService {
 
   @Override
   public Flux<GroupResponse> exchange(GroupRequest request) {
-    return request.kind().responses(sink -> new Call(request, sink).start());
+    return request.kind().responses(sink -> new Call(request, sink, true).start());
+  }
+
+  /** Like {@link #exchange}, but the response to the first attempt is final. */
+  Flux<GroupResponse> attemptOnce(GroupRequest.Command command) {
+    return command.kind().responses(sink -> new Call(command, sink, false).start());
+  }
+
+  /** Continues a command after {@link #attemptOnce}, until a deadline in nanoseconds. */
+  Flux<GroupResponse> resume(GroupRequest.Command command, long deadline, boolean indeterminate) {
+    return command
+        .kind()
+        .responses(sink -> new Call(command, sink, true).resume(deadline, indeterminate));
+  }
+
+  /** Returns whether another process may serve a request that has failed like this. */
+  static boolean triesAnother(Status status) {
+    return status == Status.NO_LEADER
+        || status == Status.NOT_RUNNING
+        || status == Status.HOST_OVERLOADED;
   }
 
   /** Fails the later requests, and leaves the pending ones to {@link #close} or the next sweep. */
@@ -172,6 +191,7 @@ public final class RequestRouter implements GroupService {
     // Null unless the request is a feed.
     private final @Nullable FeedRoute feed;
     private final FluxSink<GroupResponse> sink;
+    private final boolean retries;
     private final long createdAt = now();
 
     // Guarded by this.
@@ -188,10 +208,19 @@ public final class RequestRouter implements GroupService {
     private boolean watching;
     private boolean done;
 
-    Call(GroupRequest request, FluxSink<GroupResponse> sink) {
+    Call(GroupRequest request, FluxSink<GroupResponse> sink, boolean retries) {
       this.request = request;
       this.feed = request instanceof GroupRequest.Feed first ? new FeedRoute(first) : null;
       this.sink = sink;
+      this.retries = retries;
+    }
+
+    void resume(long firstDeadline, boolean mayBeApplied) {
+      synchronized (this) {
+        deadline = firstDeadline;
+        indeterminate = mayBeApplied;
+      }
+      start();
     }
 
     void start() {
@@ -214,7 +243,9 @@ public final class RequestRouter implements GroupService {
         }
         running = attempt;
         // The time without demand does not count, since a watch is not attempted then.
-        deadline = now() + timeout.toNanos();
+        if (request.kind().isStream()) {
+          deadline = now() + timeout.toNanos();
+        }
       }
       if (running != null) {
         running.request(1);
@@ -420,9 +451,7 @@ public final class RequestRouter implements GroupService {
         indeterminate |= response.indeterminate() && request instanceof GroupRequest.Command;
         if (feed != null && feed.failed(from.to, response)) {
           restartIfWatching();
-        } else if (status == Status.NO_LEADER
-            || status == Status.NOT_RUNNING
-            || status == Status.HOST_OVERLOADED
+        } else if ((retries && triesAnother(status))
             || (status == Status.FORBIDDEN && request instanceof GroupRequest.Ping)
             // A replica terminates a stream with a timeout once it lags.
             || (watching && status == Status.TIMEOUT)) {

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.raftwire.RaftwireException;
+import io.raftwire.group.CommandBurst;
 import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupResponse;
@@ -22,6 +23,7 @@ import io.raftwire.http.tls.PeerTls;
 import io.raftwire.internal.ReadTurn;
 import io.raftwire.internal.linkage.Linkage;
 import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -416,7 +418,12 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
       ByteString text = ByteString.copyFromUtf8(Objects.requireNonNullElse(present, ""));
       out.writeBytes(Frames.write(out, Frames.AUTHORIZATION, 0, text).asReadOnlyByteBuffer());
     }
-    return Frames.write(out, call.id, request);
+    if (call.burst == null) {
+      return Frames.write(out, call.id, request);
+    }
+    List<ByteString> bodies = call.burst.seal();
+    call.awaited.set(0, bodies.size());
+    return Frames.writeBurst(out, call.id, request, bodies);
   }
 
   private void noteCarried() {
@@ -436,7 +443,8 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
 
   @Override
   public boolean accept(int type, long id, long length) {
-    if (type != Frames.RESPONSE && (type != Frames.KEEPALIVE || length > 0)) {
+    boolean responds = type == Frames.RESPONSE || type == Frames.RESPONSES;
+    if (!responds && (type != Frames.KEEPALIVE || length > 0)) {
       throw new CorruptStreamException("a frame of type %d and %d bytes".formatted(type, length));
     } else if (type == Frames.KEEPALIVE) {
       PeerTls.receiveProof(Objects.requireNonNull(responding), id);
@@ -460,10 +468,16 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
 
   @Override
   public void receive(int type, long id, byte[] payload) {
+    if (type == Frames.RESPONSES) {
+      receiveBurst(id, Frames.readResponses(payload));
+      return;
+    }
     GroupResponse response = Frames.readResponse(payload);
     Call call = find(id);
     if (call == null) {
       return;
+    } else if (call.burst != null && response.isOk()) {
+      throw new CorruptStreamException("one outcome for a whole burst");
     } else if (call.kind.isStream() && response.isOk()) {
       call.receive(response);
       return;
@@ -491,15 +505,44 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
       }
     }
     call.complete(call.explain(response));
-    // The server works on the subscribers' next requests while the other responses are signalled.
-    // Otherwise all requests would form one batch, and each process would wait for the other.
-    if (isHalfUnsent()) {
-      Objects.requireNonNull(writer).drain();
+    writeEarly(MIN_EARLY_WRITE);
+  }
+
+  private void receiveBurst(long id, List<Frames.Numbered> responses) {
+    Call call = find(id);
+    if (call == null) {
+      return;
+    }
+    for (Frames.Numbered one : responses) {
+      if (call.burst == null || !call.awaited.get(one.offset())) {
+        throw new CorruptStreamException("a response to no command of a burst");
+      }
+      call.awaited.clear(one.offset());
+      call.burst.respond(one.offset(), one.response());
+    }
+    if (call.awaited.isEmpty() && remove(id)) {
+      long leader = responses.getLast().response().leader();
+      call.complete(new GroupResponse(Status.OK, false, null, 0, leader, null));
+    }
+    if (responses.size() >= MIN_EARLY_WRITE && isBurstReady()) {
+      writeEarly(1);
     }
   }
 
-  private synchronized boolean isHalfUnsent() {
-    return ready.size() >= Math.max(MIN_EARLY_WRITE, calls.size() / 2);
+  // The response to a single early request could wait for the subscribers of this turn.
+  private synchronized boolean isBurstReady() {
+    return ready.stream().anyMatch(call -> call.burst != null);
+  }
+
+  // The server works on the subscribers' next requests while the other responses are signalled.
+  // Otherwise all requests would form one batch, and each process would wait for the other.
+  private void writeEarly(int minRequests) {
+    synchronized (this) {
+      if (ready.size() < Math.max(minRequests, calls.size() / 2)) {
+        return;
+      }
+    }
+    Objects.requireNonNull(writer).drain();
   }
 
   private synchronized @Nullable Call find(long id) {
@@ -520,6 +563,9 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
     final @Nullable QueryConsistency consistency;
     final FluxSink<GroupResponse> sink;
     final Runnable onCarried;
+    final @Nullable CommandBurst burst;
+    // The offsets of a burst's commands that have no response yet. Confined to the event loop.
+    final BitSet awaited = new BitSet(0);
     @Nullable GroupRequest unsent;
     // The demand of a watch, and whether the server may send a value. The request asks for one.
     private long demand;
@@ -530,6 +576,7 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
       this.id = id;
       this.kind = request.kind();
       this.consistency = request instanceof GroupRequest.Query query ? query.consistency() : null;
+      this.burst = sink.contextView().getOrDefault(CommandBurst.class, null);
       this.unsent = request;
       this.sink = sink;
     }

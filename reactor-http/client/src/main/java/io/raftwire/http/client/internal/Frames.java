@@ -9,7 +9,9 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
+import io.raftwire.group.CommandBurst;
 import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupRequest.Command;
 import io.raftwire.group.GroupRequest.Head;
 import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupRequest.Session;
@@ -19,6 +21,7 @@ import io.raftwire.group.GroupResponse.Status;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +52,7 @@ final class Frames {
   static final int NEXT = 2;
   static final int CANCEL = 3;
   static final int AUTHORIZATION = 4;
+  static final int RESPONSES = 5;
 
   // The type of a request is this plus the position of its kind.
   private static final int FIRST_REQUEST = 16;
@@ -65,8 +69,9 @@ final class Frames {
   private static final int HAS_MIN_INDEX = 8;
   private static final int HAS_VERSION = 16;
   private static final int IS_FEED = 32;
+  private static final int IS_BURST = 64;
   private static final int KNOWN_FLAGS =
-      RETRIED | HAS_SESSION | HAS_AFTER | HAS_MIN_INDEX | HAS_VERSION | IS_FEED;
+      RETRIED | HAS_SESSION | HAS_AFTER | HAS_MIN_INDEX | HAS_VERSION | IS_FEED | IS_BURST;
   private static final int MAX_SHARED_HEAD_BYTES = 256;
 
   // The flags of a response.
@@ -74,6 +79,9 @@ final class Frames {
   private static final int HAS_BODY = 2;
   private static final int HAS_CLUSTER = 4;
   private static final int HAS_POSITION = 8;
+
+  /** The response to the command at an offset in its burst. */
+  record Numbered(int offset, GroupResponse response) {}
 
   private Frames() {}
 
@@ -124,6 +132,34 @@ final class Frames {
 
   static ByteString write(ByteBuf out, long id, GroupResponse response) {
     int start = begin(out, RESPONSE, id);
+    return finish(out, start, writeFields(out, response));
+  }
+
+  /** Writes all of a burst, given its first command. */
+  static ByteString writeBurst(ByteBuf out, long id, GroupRequest first, List<ByteString> bodies) {
+    int start = out.writerIndex();
+    write(out, id, first);
+    out.setByte(start + HEADER_BYTES, out.getByte(start + HEADER_BYTES) | IS_BURST);
+    for (ByteString body : bodies) {
+      out.writeInt(body.size()).writeBytes(body.asReadOnlyByteBuffer());
+    }
+    return finish(out, start, ByteString.EMPTY);
+  }
+
+  /** Writes responses to a burst. Only the last one may be large. */
+  static ByteString writeResponses(ByteBuf out, long id, List<Numbered> responses) {
+    int start = begin(out, RESPONSES, id);
+    ByteString body = ByteString.EMPTY;
+    for (Numbered one : responses) {
+      out.writeBytes(body.asReadOnlyByteBuffer()).writeByte(one.offset()).writeInt(0);
+      int fields = out.writerIndex();
+      body = writeFields(out, one.response());
+      out.setInt(fields - Integer.BYTES, out.writerIndex() - fields + body.size());
+    }
+    return finish(out, start, body);
+  }
+
+  private static ByteString writeFields(ByteBuf out, GroupResponse response) {
     Cluster cluster = response.cluster();
     out.writeByte(STATUSES.indexOf(response.status()));
     out.writeByte(
@@ -139,7 +175,7 @@ final class Frames {
       out.writeLong(cluster.id());
       writeMap(out, cluster.urls());
     }
-    return finish(out, start, Objects.requireNonNullElse(response.body(), ByteString.EMPTY));
+    return Objects.requireNonNullElse(response.body(), ByteString.EMPTY);
   }
 
   private static int begin(ByteBuf out, int type, long id) {
@@ -184,6 +220,8 @@ final class Frames {
       boolean feed = (flags & IS_FEED) != 0;
       if (feed && kind != Kind.WATCH) {
         throw new IllegalArgumentException("flags: " + flags + " (expected: 32 only in a WATCH)");
+      } else if ((flags & IS_BURST) != 0 && kind != Kind.COMMAND) {
+        throw new IllegalArgumentException("flags: " + flags + " (expected: 64 only in a COMMAND)");
       }
       long group = in.getLong();
       long cluster = in.getLong();
@@ -205,6 +243,59 @@ final class Frames {
       throw new IllegalArgumentException(
           "request: truncated (expected: all fields within " + MAX_HEAD_BYTES + " bytes)", e);
     }
+  }
+
+  /**
+   * Returns the commands of a burst, or null if the request is none.
+   *
+   * @param request the result of {@link #readRequest} for the payload
+   * @throws IllegalArgumentException if the burst is malformed
+   */
+  static @Nullable List<Command> readBurst(GroupRequest request, byte[] payload) {
+    if ((payload[0] & IS_BURST) == 0 || !(request instanceof Command all)) {
+      return null;
+    }
+    Session first = all.session();
+    if (first == null || first.after() != 0 || !all.requestId().isEmpty()) {
+      throw new IllegalArgumentException(
+          "burst: unsuitable fields (expected: a session, and neither after nor a request id)");
+    }
+    List<Command> commands = new ArrayList<>();
+    ByteBuffer in = all.body().asReadOnlyByteBuffer();
+    do {
+      int length = in.remaining() < Integer.BYTES ? -1 : in.getInt();
+      if (length < 0 || length > in.remaining() || commands.size() == CommandBurst.MAX_COMMANDS) {
+        throw new IllegalArgumentException(
+            "burst: malformed (expected: 1 to " + CommandBurst.MAX_COMMANDS + " whole commands)");
+      }
+      long sequence = first.sequence() + commands.size();
+      Session session = new Session(first.id(), sequence, first.floor(), first.issuedAt());
+      // A view would let one command retain the whole burst, for which the node does not charge.
+      ByteString body = ByteString.copyFrom(in, length);
+      commands.add(new Command(all.head(), body, all.applicationVersion(), "", session));
+    } while (in.hasRemaining());
+    return commands;
+  }
+
+  /**
+   * Returns the responses to a burst in a payload.
+   *
+   * @throws IllegalArgumentException if the payload is malformed
+   */
+  static List<Numbered> readResponses(byte[] payload) {
+    List<Numbered> responses = new ArrayList<>();
+    ByteBuffer in = ByteBuffer.wrap(payload);
+    do {
+      int offset = in.hasRemaining() ? Byte.toUnsignedInt(in.get()) : 0;
+      int length = in.remaining() < Integer.BYTES ? -1 : in.getInt();
+      if (length < 0 || length > in.remaining() || responses.size() == CommandBurst.MAX_COMMANDS) {
+        throw new IllegalArgumentException("responses: truncated, or too many");
+      }
+      byte[] own = new byte[length];
+      in.get(own);
+      responses.add(new Numbered(offset, readResponse(own)));
+    } while (in.hasRemaining());
+    return responses;
   }
 
   /**

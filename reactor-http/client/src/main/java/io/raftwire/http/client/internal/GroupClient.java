@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerUrl;
+import io.raftwire.group.CommandBurst;
 import io.raftwire.group.GroupConnector;
 import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupResponse;
@@ -31,6 +32,7 @@ import reactor.core.publisher.FluxSink;
 /** Sends requests to other processes, over one {@link ClientExchange} per URL. Thread-safe. */
 public final class GroupClient implements GroupConnector {
 
+  private static final int USUAL_BURST_COMMANDS = 16;
   // A slow group would otherwise take all that a port grants to the client.
   private static final int MAX_PENDING_PER_GROUP = 8192;
   // For each URL, if each command and query has an exchange of its own. Further ones wait.
@@ -118,10 +120,15 @@ public final class GroupClient implements GroupConnector {
               .formatted(MAX_PENDING_PER_GROUP, group);
       sink.next(GroupResponse.failure(full, false, problem)).complete();
     } else if (sink.contextView().getOrDefault(MAX_WAIT, null) instanceof Duration maxWait) {
+      int bytes = RequestFields.body(request).size();
+      // A burst still grows while it waits, so its size is an estimate.
+      if (sink.contextView().hasKey(CommandBurst.class)) {
+        bytes = Math.min(CommandBurst.MAX_BYTES, USUAL_BURST_COMMANDS * bytes);
+      }
       Runnable entry =
           queue(url)
               .add(
-                  RequestFields.body(request).size(),
+                  bytes,
                   maxWait.toNanos(),
                   carried -> send(url, request, sink, carried),
                   refusal -> sink.next(refusal).complete());

@@ -19,6 +19,8 @@ import io.raftwire.http.internal.server.LingeringClose;
 import io.raftwire.http.internal.server.ReceiveBudget;
 import io.raftwire.http.tls.PeerTls;
 import io.raftwire.internal.Wakeups;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -26,6 +28,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
 import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -48,8 +52,8 @@ import reactor.util.context.Context;
  * written. A watch requests a value only when the client has asked for it and the previous one is
  * written, so a stalled watch holds none.
  *
- * <p>It runs on the connection's event loop. Only {@link Call#hookOnNext} is called on other
- * threads.
+ * <p>It runs on the connection's event loop. Only the subscribers' {@code hookOnNext} is called on
+ * other threads.
  */
 final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
 
@@ -193,7 +197,7 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
     long start = System.nanoTime();
     progressBytes += part.readableBytes();
     Wakeups.batch(() -> reader.read(part));
-    if (arriving != null && !arriving.admit(reader.heldBytes())) {
+    if (arriving != null && !arriving.admit(1, reader.heldBytes())) {
       reader.skip();
       arriving = null;
     }
@@ -291,7 +295,7 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
       call.requestIfWanted();
     } else {
       arriving = null;
-      if (call.admit(payload.length)) {
+      if (call.admit(1, payload.length)) {
         call.start(payload);
       }
     }
@@ -373,6 +377,8 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
     private boolean responded;
     private boolean last;
     private boolean refused;
+    // Null unless the request is a burst that has started.
+    private @Nullable BurstCall burst;
 
     // Guarded by the exchange.
     private @Nullable GroupResponse response;
@@ -386,10 +392,10 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
     }
 
     /** Sets the charge for the part of the frame that has arrived, or else refuses the request. */
-    boolean admit(int frameBytes) {
+    boolean admit(int requests, int frameBytes) {
       boolean fits;
       synchronized (ServerExchange.this) {
-        long bytes = (long) REQUEST_BYTES + frameBytes;
+        long bytes = (long) requests * REQUEST_BYTES + frameBytes;
         fits = charge(bytes - requestBytes);
         if (!fits) {
           charge(-requestBytes);
@@ -411,8 +417,10 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
 
     void start(byte[] payload) {
       GroupRequest request;
+      List<GroupRequest.Command> commands;
       try {
         request = Frames.readRequest(kind, payload);
+        commands = Frames.readBurst(request, payload);
       } catch (IllegalArgumentException e) {
         hookOnNext(GroupResponse.failure(Status.INVALID, false, String.valueOf(e.getMessage())));
         return;
@@ -423,6 +431,13 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
         hookOnNext(
             GroupResponse.failure(
                 Status.HOST_OVERLOADED, false, "too many sessions on one connection"));
+      } else if (commands != null) {
+        // Each command counts like a request of its own.
+        frames += commands.size() - 1;
+        if (admit(commands.size(), payload.length)) {
+          burst = new BurstCall(this);
+          commands.forEach(burst::start);
+        }
       } else {
         memory = kind == Kind.FEED ? caller.newPageMemory() : null;
         Flux<GroupResponse> served = caller.exchange(request, memory, authorization);
@@ -458,6 +473,9 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
     }
 
     ByteString write(ByteBuf out) {
+      if (burst != null) {
+        return burst.write(out);
+      }
       GroupResponse next;
       synchronized (ServerExchange.this) {
         next = Objects.requireNonNull(response);
@@ -474,6 +492,9 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
     void written() {
       if (last) {
         forget();
+        return;
+      } else if (burst != null) {
+        burst.written();
         return;
       }
       synchronized (ServerExchange.this) {
@@ -524,9 +545,87 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
         gate.refusals().add(caller.owner, -1);
       }
       // A single response is followed by its completion, which a cancellation could overtake.
-      if (!last || kind.isStream()) {
+      if (burst != null) {
+        burst.cancel();
+      } else if (!last || kind.isStream()) {
         dispose();
       }
+    }
+  }
+
+  /**
+   * The commands of a burst. The service gets each one alone, so each is authorized and fails on
+   * its own. The responses that are ready share a frame, and none waits for another.
+   */
+  private final class BurstCall {
+    private final Call call;
+    // By offset; null once the command's response is in a frame.
+    private final List<@Nullable Disposable> running = new ArrayList<>();
+    private int unwritten;
+    private long writingBytes;
+
+    // Guarded by the exchange.
+    private final Queue<Frames.Numbered> ready = new ArrayDeque<>();
+
+    BurstCall(Call call) {
+      this.call = call;
+    }
+
+    void start(GroupRequest.Command command) {
+      int offset = unwritten++;
+      running.add(
+          caller
+              .exchange(command, null, authorization)
+              .subscribe(next -> add(offset, next), null, null, LateSignals.context()));
+    }
+
+    private void add(int offset, GroupResponse next) {
+      long bytes = chargeOf(next);
+      synchronized (ServerExchange.this) {
+        if (call.forgotten) {
+          return;
+        }
+        boolean fits = bytes == 0 || charge(bytes);
+        call.responseBytes += fits ? bytes : 0;
+        ready.add(new Frames.Numbered(offset, fits ? next : gate.noMemory(bytes, true)));
+        responses.add(call);
+      }
+      writer.wake();
+    }
+
+    ByteString write(ByteBuf out) {
+      List<Frames.Numbered> frame = new ArrayList<>();
+      synchronized (ServerExchange.this) {
+        // Only the last response of a frame may be large enough to be charged.
+        while (writingBytes == 0 && !ready.isEmpty()) {
+          frame.add(ready.remove());
+          writingBytes = chargeOf(frame.getLast().response());
+        }
+        if (ready.isEmpty()) {
+          responses.remove(call);
+        } else {
+          responses.add(call);
+        }
+      }
+      for (Frames.Numbered one : frame) {
+        running.set(one.offset(), null);
+        caller.responded(Kind.COMMAND, one.response());
+      }
+      unwritten -= frame.size();
+      call.last = unwritten == 0;
+      return Frames.writeResponses(out, call.id, frame);
+    }
+
+    void written() {
+      synchronized (ServerExchange.this) {
+        charge(-writingBytes);
+        call.responseBytes -= writingBytes;
+      }
+      writingBytes = 0;
+    }
+
+    void cancel() {
+      running.stream().filter(Objects::nonNull).forEach(Disposable::dispose);
     }
   }
 }

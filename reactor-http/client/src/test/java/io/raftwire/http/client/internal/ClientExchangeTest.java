@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.FluxSink;
+import reactor.util.context.Context;
 
 class ClientExchangeTest {
 
@@ -32,7 +33,7 @@ class ClientExchangeTest {
               if (method.getName().equals("onRequest")) {
                 written.add(exchange.next(Unpooled.buffer()) != null);
               }
-              return self;
+              return method.getName().equals("contextView") ? Context.empty() : self;
             });
 
     exchange.offer(

@@ -247,11 +247,11 @@ class FramesTest {
   @Test
   void aRequestWithAnUnknownFlagIsRefused() {
     byte[] request = only(bytes(COMMAND)).payload().toByteArray();
-    request[0] |= 64;
+    request[0] |= (byte) 128;
 
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Frames.readRequest(Kind.COMMAND, request))
-        .withMessage("flags: 67 (expected: 0 to 63)");
+        .withMessage("flags: 131 (expected: 0 to 127)");
   }
 
   @Test
