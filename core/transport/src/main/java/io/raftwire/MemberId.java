@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The id of one raft member (raft's node id, rafthttp's {@code types.ID}).
  *
@@ -30,6 +32,17 @@ public record MemberId(long value) implements Comparable<MemberId> {
   }
 
   /** Returns the wire format: lower-case hex without prefix or leading zeros. */
+  // The generated methods use method handles, which are slow until the JIT has compiled them.
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof MemberId id && id.value == value;
+  }
+
+  @Override
+  public int hashCode() {
+    return Long.hashCode(value);
+  }
+
   @Override
   public String toString() {
     return UnsignedHex.format(value);

@@ -19,7 +19,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
@@ -281,11 +280,9 @@ public final class DurableFiles {
   /** Returns null for a missing file. Unlike {@link Files#exists}, it does not hide errors. */
   public static @Nullable BasicFileAttributes attributes(Path path, LinkOption... options)
       throws IOException {
-    try {
-      return Files.readAttributes(path, BasicFileAttributes.class, options);
-    } catch (NoSuchFileException e) {
-      return null;
-    }
+    return path.getFileSystem()
+        .provider()
+        .readAttributesIfExists(path, BasicFileAttributes.class, options);
   }
 
   private static FileAttribute<?>[] mode(Path path, String mode) {

@@ -4,8 +4,11 @@ package io.raftwire.http.tls;
 
 import com.google.protobuf.ByteString;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.IdentityCipherSuiteFilter;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.raftwire.http.tls.SecretAuthority.Issued;
 import io.raftwire.http.tls.internal.AllowedNames;
 import java.io.IOException;
@@ -17,6 +20,9 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +36,8 @@ record Secrets(String source, String text) {
 
   // A few dozen secrets. A rotation needs two.
   static final int MAX_LENGTH = 4096;
+
+  private static final String PROTOCOL = "TLSv1.3";
 
   // Files that are concatenated may have no final newline, or a byte order mark each. A variable
   // may have its line breaks as escapes.
@@ -57,12 +65,10 @@ record Secrets(String source, String text) {
       Issued dialing = all.get(0).issue(List.of());
       Issued serving = hosts.isEmpty() ? dialing : all.get(0).issue(hosts);
       peers.warmUp(new X509Certificate[] {serving.certificate()});
-      SslContextBuilder server =
-          SslContextBuilder.forServer(serving.keyManagers()).clientAuth(ClientAuth.REQUIRE);
       SslContextBuilder client = SslContextBuilder.forClient().keyManager(dialing.keyManagers());
       return new Credentials(
           List.of(this),
-          build(server, peers),
+          serverContext(serving.keyManagers(), peers),
           build(client, peers),
           true,
           peers,
@@ -74,8 +80,27 @@ record Secrets(String source, String text) {
     }
   }
 
+  private static SslContext serverContext(KeyManagerFactory keys, PeerTrust peers)
+      throws IOException, GeneralSecurityException {
+    if (SslContext.defaultServerProvider() != SslProvider.JDK) {
+      return build(SslContextBuilder.forServer(keys).clientAuth(ClientAuth.REQUIRE), peers);
+    }
+    // Netty's builder would first test itself with an RSA key, which delays the start of a process.
+    SSLContext jdk = SSLContext.getInstance("TLS");
+    jdk.init(keys.getKeyManagers(), new TrustManager[] {peers}, null);
+    return new JdkSslContext(
+        jdk,
+        false,
+        null,
+        IdentityCipherSuiteFilter.INSTANCE,
+        null,
+        ClientAuth.REQUIRE,
+        new String[] {PROTOCOL},
+        false);
+  }
+
   private static SslContext build(SslContextBuilder context, PeerTrust peers) throws IOException {
-    return context.protocols("TLSv1.3").trustManager(peers).build();
+    return context.protocols(PROTOCOL).trustManager(peers).build();
   }
 
   /** Returns the authority of each secret, of which there is at least one. */

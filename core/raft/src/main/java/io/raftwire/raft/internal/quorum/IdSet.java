@@ -29,7 +29,7 @@ public final class IdSet {
 
   /** Returns the set of the given ids, without duplicates. */
   public static IdSet of(Collection<Long> ids) {
-    return of(ids.stream().mapToLong(Long::longValue).toArray());
+    return ids.isEmpty() ? EMPTY : of(ids.stream().mapToLong(Long::longValue).toArray());
   }
 
   /** Returns the number of ids. */
@@ -69,8 +69,12 @@ public final class IdSet {
       return this;
     }
     long[] more = Arrays.copyOf(ids, ids.length + 1);
-    more[ids.length] = id;
-    return of(more);
+    int position = ids.length;
+    for (; position > 0 && Long.compareUnsigned(ids[position - 1], id) > 0; position--) {
+      more[position] = ids[position - 1];
+    }
+    more[position] = id;
+    return new IdSet(more);
   }
 
   /** Returns a set without the id. */
@@ -95,7 +99,7 @@ public final class IdSet {
 
   /** Returns the ids in ascending order. */
   public List<Long> toList() {
-    return Arrays.stream(ids).boxed().toList();
+    return isEmpty() ? List.of() : Arrays.stream(ids).boxed().toList();
   }
 
   @Override

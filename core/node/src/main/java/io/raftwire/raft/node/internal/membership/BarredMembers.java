@@ -35,11 +35,12 @@ public final class BarredMembers {
     // Only an operator adds a member without a directory.
     boolean added = existing == null && change.getDirectoryId() == 0;
     // Every release must apply an entry alike, so two spellings of an IPv6 address differ here.
-    List<String> urls = PeerUrls.split(change.getUrls());
     barred.removeIf(
         one ->
             change.getAdmittedList().contains(one.id().value())
-                || (added && !Collections.disjoint(PeerUrls.split(one.urls().toString()), urls)));
+                || (added
+                    && !Collections.disjoint(
+                        PeerUrls.split(one.urls().toString()), PeerUrls.split(change.getUrls()))));
     return barred.subList(Math.max(0, barred.size() - MAX_BARRED), barred.size());
   }
 

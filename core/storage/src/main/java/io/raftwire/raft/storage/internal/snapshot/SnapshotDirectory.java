@@ -142,8 +142,13 @@ public final class SnapshotDirectory {
   }
 
   List<Long> indexes(String kind) throws IOException {
+    List<Path> files = list(directory);
+    // A host starts thousands of replicas that have no snapshot.
+    if (files.isEmpty()) {
+      return List.of();
+    }
     Pattern pattern = Pattern.compile("([0-9a-f]{16})\\." + kind);
-    return list(directory).stream()
+    return files.stream()
         .map(path -> pattern.matcher(DurableFiles.name(path)))
         .filter(Matcher::matches)
         .map(SnapshotDirectory::indexOf)

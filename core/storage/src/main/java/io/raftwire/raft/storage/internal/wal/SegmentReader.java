@@ -149,7 +149,9 @@ final class SegmentReader implements Closeable {
       if ((long) offset + length > size) {
         throw segment.damage(size, "the file is truncated");
       }
-      long ahead = Math.min(Math.max(4L * window.capacity(), MIN_WINDOW_BYTES), MAX_WINDOW_BYTES);
+      // The records of one group among many are far apart, so a larger window has no further one.
+      boolean isNear = Math.abs((long) offset - windowOffset - window.limit()) <= MIN_WINDOW_BYTES;
+      long ahead = Math.clamp(isNear ? 4L * window.limit() : 0, MIN_WINDOW_BYTES, MAX_WINDOW_BYTES);
       int wanted = (int) Math.min(Math.max(length, ahead), size - offset);
       window =
           wanted > window.capacity() ? ByteBuffer.allocate(wanted) : window.clear().limit(wanted);
