@@ -167,7 +167,7 @@ final class RaftCore {
     firstLeadersEntry = value;
   }
 
-  /** Returns the entry with which a leader starts its term. No leader has term 1. */
+  /** Returns the entry with which a leader starts its term. No election has term 1. */
   Entry firstEntry() {
     return Unsigned.less(1, log.last().term()) ? Entry.getDefaultInstance() : firstLeadersEntry;
   }

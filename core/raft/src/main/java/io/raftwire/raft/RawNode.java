@@ -129,6 +129,36 @@ public final class RawNode {
   }
 
   /**
+   * Restarts the election timer of a follower that has a leader, as a heartbeat would.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public void restartElectionTimer() {
+    if (core.role() instanceof Follower && core.leader() != 0) {
+      core.timer().restart();
+    }
+  }
+
+  /**
+   * Makes this member the leader of term 1, once it has applied the entries of {@link #bootstrap}.
+   * No election has that term, and no leader precedes it, so this needs no votes. The caller must
+   * ensure that it succeeds only once in the life of a cluster, on all members together.
+   *
+   * @return false unless this member is a voter in term 1 that may lead, and has applied its log
+   * @hidden
+   */
+  @InternalApi
+  public boolean leadFirstTerm() {
+    boolean leads =
+        core.term() == 1 && core.isPromotable() && core.log().applied() == core.log().lastIndex();
+    if (leads) {
+      core.becomeLeader();
+    }
+    return leads;
+  }
+
+  /**
    * Overrides {@link RaftConfig#mayLead()} for future elections. A leader stays the leader.
    *
    * @hidden

@@ -55,7 +55,7 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
   private boolean balanceReplicas = true;
   private Duration deadHostTimeout = Duration.ofMinutes(10);
   private int maxConcurrentSnapshots = 4;
-  private int threads = Math.max(2, Math.min(8, Runtime.getRuntime().availableProcessors()));
+  private int threads = Math.clamp(Runtime.getRuntime().availableProcessors() - 1, 1, 8);
   private boolean balanceLeaders = true;
   private boolean quiescence = true;
   private HostRecorder recorder = HostRecorder.NONE;
@@ -193,8 +193,8 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
 
   /**
    * Sets the number of threads each for Raft, the state machines, file operations and results, 1 to
-   * 256. Default: the number of processors, but 2 to 8. Spare threads stand in for those that state
-   * machines or subscribers block. There is also one thread for the log.
+   * 256. Default: one less than the number of processors, but 1 to 8. Spare threads stand in for
+   * those that state machines or subscribers block. There is also one thread for the log.
    *
    * <p>A blocked state machine costs one thread, and its group loses the leadership. Other groups
    * are delayed until a spare thread stands in, within half an election timeout. At 1,024 apply
@@ -224,6 +224,9 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
    * without an added round trip. To detect failures, each host sends each other host one report per
    * heartbeat interval. When a host is silent for an election timeout, the replicas that rely on it
    * wake and can elect a leader. Safety never depends on quiescence, not even for lease reads.
+   *
+   * <p>Between hosts that have run at least 64 groups, the reports also replace most heartbeats of
+   * busy groups. With {@code false}, every group sends its own.
    */
   public RaftHostBuilder<C, R, S> quiescence(boolean enabled) {
     this.quiescence = enabled;

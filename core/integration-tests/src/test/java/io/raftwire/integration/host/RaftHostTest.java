@@ -36,6 +36,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -71,6 +72,31 @@ class RaftHostTest extends HostFixture {
 
     get(host(1).stop());
     get(Mono.fromFuture(jobs));
+  }
+
+  @Test
+  void groupsThatAreCreatedTogetherAreSpreadAndKeepWhatExists() {
+    start(1, 2, 3, 4);
+    get(host(1).createGroup(3, on(1, 2, 3)));
+    add(1, 3, 7);
+
+    get(host(1).admin().createGroups(0, 8));
+
+    for (long group = 0; group < 8; group++) {
+      assertThat(get(host(4).group(group).propose(1L).retry(10))).isEqualTo(group == 3 ? 8 : 1);
+    }
+    await(() -> IntStream.rangeClosed(1, 4).allMatch(id -> host(id).replicas().size() == 6));
+  }
+
+  @Test
+  void aDeletedGroupFailsACreationOfSeveral() {
+    start(1);
+    create(2, 1);
+    get(host(1).admin().deleteGroup(1));
+
+    assertFails(host(1).admin().createGroups(0, 4)).hasMessageContaining("group 1 was deleted");
+
+    await(() -> host(1).replicas().keySet().equals(Set.of(0L, 2L, 3L)));
   }
 
   @Test

@@ -27,7 +27,8 @@ class SettingsTablesTest {
   private static final Pattern QUANTITY =
       Pattern.compile("([\\d,]+) ?(ms|s|min|m|KB|KiB|MB|MiB|GiB|GB|)");
   private static final Pattern SHARE =
-      Pattern.compile("(?:1/(\\d+) of )?the (heap|processors)(?:, (?:from (.+) )?up to (.+))?");
+      Pattern.compile(
+          "(?:1/(\\d+) of |one less than )?the (heap|processors)(?:, (?:from (.+) )?up to (.+))?");
   private static final Pattern PER_HEAP = Pattern.compile("1 per (.+) of heap(, .+|)");
   private static final Pattern PART_OF_SETTING = Pattern.compile("1/(\\d+) of (\\w+)");
 
@@ -191,6 +192,7 @@ class SettingsTablesTest {
       long all =
           share.group(2).equals("heap") ? runtime.maxMemory() : runtime.availableProcessors();
       long value = share.group(1) == null ? all : all / Long.parseLong(share.group(1));
+      value -= cell.startsWith("one less") ? 1 : 0;
       long min = share.group(3) == null ? 0 : Long.parseLong(quantity(share.group(3)));
       long max = share.group(4) == null ? value : Long.parseLong(quantity(share.group(4)));
       return Long.toString(Math.max(min, Math.min(max, value)));

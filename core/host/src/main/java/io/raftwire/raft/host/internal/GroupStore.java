@@ -55,6 +55,7 @@ public final class GroupStore {
   private final LogWriter writer;
   private final Executor applyPool;
   private volatile boolean hasPlaced;
+  private volatile boolean isNew;
 
   public GroupStore(HostConfig config, LogWriter writer, Executor applyPool) {
     this.config = config;
@@ -79,6 +80,7 @@ public final class GroupStore {
     DataDirectory directory = writer.directory();
     hasPlaced = Restore.isPlaced(placedBackup());
     Identity catalog = identity(Catalog.GROUP);
+    isNew = catalog == null || !catalog.isAdmitted();
     // This comes first, so that a start with an unusable backup changes no file.
     if (hasPlaced && catalog == null) {
       Restore.open(placedBackup());
@@ -135,6 +137,11 @@ public final class GroupStore {
 
   private long newId() {
     return config.environment().random().nextLong(1, Long.MAX_VALUE);
+  }
+
+  /** Returns whether the directory belonged to no cluster at this start. */
+  public boolean isNew() {
+    return isNew;
   }
 
   /** Returns the application's groups. */

@@ -47,6 +47,9 @@ import reactor.core.scheduler.Scheduler;
 /** Carries out the admin requests that change groups and hosts. From any thread. */
 final class HostOperations {
 
+  // This keeps a command far below the size that every host accepts.
+  private static final int GROUPS_PER_COMMAND = 1000;
+
   private final ReplicaRuntime host;
   private final HostConfig config;
   private final GroupStore store;
@@ -89,7 +92,9 @@ final class HostOperations {
     return switch (request.getKind()) {
       case CREATE_GROUP ->
           Flux.range(0, request.getFurtherGroups() + 1)
-              .flatMap(i -> operate(group + i, () -> create(group + i, List.of())))
+              .map(i -> group + i)
+              .buffer(GROUPS_PER_COMMAND)
+              .concatMap(this::createAll)
               .then();
       case DELETE_GROUP ->
           reconciler.propose(command(CatalogCommand.Kind.DELETE, group)).then(follow(group));
@@ -334,6 +339,36 @@ final class HostOperations {
         .then(registration)
         .then(driver.create(group, hosts))
         .then(follow(group));
+  }
+
+  /** Creates the new groups together. Any other one gets the result of its own creation. */
+  private Mono<Void> createAll(List<Long> ids) {
+    // The list of hosts must be current, since all of them must know the command.
+    return reconciler
+        .read()
+        .retryWhen(reconciler.node().whileOverloaded())
+        .then(Mono.defer(() -> createNew(ids)))
+        .flatMapMany(created -> Flux.fromIterable(ids).flatMap(id -> complete(id, created)))
+        .then();
+  }
+
+  /** Emits the groups that it has proposed. */
+  private Mono<Set<Long>> createNew(List<Long> ids) {
+    for (long id : ids) {
+      Arguments.atLeast(0, "group", id);
+      groups.typeOf(id);
+    }
+    List<Long> unknown =
+        ids.stream().filter(id -> catalog.group(id) == null && store.identity(id) == null).toList();
+    return unknown.size() > 1 && reconciler.mayCreateMany()
+        ? driver.createMany(unknown).thenReturn(Set.copyOf(unknown))
+        : Mono.just(Set.of());
+  }
+
+  private Mono<?> complete(long id, Set<Long> proposed) {
+    GroupRecord group = catalog.group(id);
+    boolean exists = proposed.contains(id) && group != null && group.getClusterId() != 0;
+    return exists ? follow(id) : operate(id, () -> create(id, List.of()));
   }
 
   /** Starts this host's replica of a group, unless it is running. */

@@ -246,22 +246,49 @@ public final class PlacementDriver implements Ticker.Target {
         .doFinally(signal -> forget(group));
   }
 
+  /**
+   * Creates groups with one command for each set of hosts that the planner chooses. It leaves out
+   * those for which too few hosts are fit.
+   */
+  Mono<Void> createMany(List<Long> groups) {
+    return Flux.defer(() -> Flux.fromIterable(chooseMany(groups).entrySet()))
+        .flatMap(part -> reconciler.propose(creation(part.getValue(), part.getKey())))
+        .then()
+        .doFinally(signal -> groups.forEach(this::forget));
+  }
+
+  private CatalogCommand.Builder creation(List<Long> groups, List<MemberId> hosts) {
+    CatalogCommand.Builder command =
+        CatalogCommand.newBuilder()
+            .setKind(CatalogCommand.Kind.CREATE_MANY)
+            .addAllGroups(groups)
+            .setClusterId(config.environment().random().nextLong(1, Long.MAX_VALUE - groups.size()))
+            .setReplicas(settings.replicas())
+            .setSkipsIndexes(true);
+    hosts.forEach(id -> command.putLive(id.value(), ""));
+    return command;
+  }
+
+  private synchronized Map<List<MemberId>, List<Long>> chooseMany(List<Long> groups) {
+    List<HostFacts> listed = available(List.of());
+    int needed = Math.min(listed.size(), settings.replicas());
+    Map<List<MemberId>, List<Long>> parts = new LinkedHashMap<>();
+    for (long group : groups) {
+      List<MemberId> hosts = place(group, needed, listed).hosts().stream().sorted().toList();
+      if (hosts.size() == needed) {
+        promise(group, hosts);
+        parts.computeIfAbsent(hosts, any -> new ArrayList<>()).add(group);
+      }
+    }
+    return parts;
+  }
+
   /** Returns the hosts that the planner adds to a creation, and fails if too few are fit. */
   private synchronized List<MemberId> choose(long group, List<Long> chosen) {
-    // The catalog counts the groups that it has got meanwhile, mostly in the order of these calls.
-    while (!creating.isEmpty() && catalog.group(creating.keySet().iterator().next()) != null) {
-      forget(creating.keySet().iterator().next());
-    }
-    forget(group);
-    List<HostFacts> listed =
-        facts().stream()
-            .filter(one -> catalog.isAvailable(one.id()))
-            .filter(one -> chosen.isEmpty() || chosen.contains(one.id().value()))
-            .toList();
+    List<HostFacts> listed = available(chosen);
     int needed =
         Math.min(listed.size(), chosen.isEmpty() ? settings.replicas() : chosen.size() / 2 + 1);
-    Planner.Choice choice =
-        Planner.place(needed, listed, id -> catalog.replicasOn(id) + promised.getOrDefault(id, 0));
+    Planner.Choice choice = place(group, needed, listed);
     if (catalog.group(group) != null) {
       return List.of();
     } else if (choice.hosts().size() < needed) {
@@ -273,9 +300,30 @@ public final class PlacementDriver implements Ticker.Target {
     } else if (!chosen.isEmpty()) {
       return List.of();
     }
-    creating.put(group, choice.hosts());
-    choice.hosts().forEach(id -> promised.merge(id, 1, Integer::sum));
+    promise(group, choice.hosts());
     return choice.hosts();
+  }
+
+  private List<HostFacts> available(List<Long> chosen) {
+    return facts().stream()
+        .filter(one -> catalog.isAvailable(one.id()))
+        .filter(one -> chosen.isEmpty() || chosen.contains(one.id().value()))
+        .toList();
+  }
+
+  private Planner.Choice place(long group, int needed, List<HostFacts> listed) {
+    // The catalog counts the groups that it has got meanwhile, mostly in the order of these calls.
+    while (!creating.isEmpty() && catalog.group(creating.keySet().iterator().next()) != null) {
+      forget(creating.keySet().iterator().next());
+    }
+    forget(group);
+    return Planner.place(
+        needed, listed, id -> catalog.replicasOn(id) + promised.getOrDefault(id, 0));
+  }
+
+  private void promise(long group, List<MemberId> hosts) {
+    creating.put(group, hosts);
+    hosts.forEach(id -> promised.merge(id, 1, Integer::sum));
   }
 
   private synchronized void forget(long group) {

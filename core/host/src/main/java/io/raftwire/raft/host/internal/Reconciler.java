@@ -113,6 +113,8 @@ final class Reconciler implements Ticker.Target {
   private final Set<Long> awaited = new ConcurrentSkipListSet<>();
   private volatile boolean knowsPlaces;
   private final Set<Long> notSetAside = new ConcurrentSkipListSet<>();
+  // The groups that lacked their replica here when this host had caught up after a restart.
+  private final Set<Long> missed = new ConcurrentSkipListSet<>();
   private volatile long copyFailedAt;
   private volatile Mono<Void> restore = Mono.empty();
 
@@ -301,6 +303,15 @@ final class Reconciler implements Ticker.Target {
             || chosen.stream().allMatch(id -> monitor.report(MemberId.of(id)) != null));
   }
 
+  /**
+   * Returns whether all hosts report a release that knows the command that creates several groups.
+   */
+  boolean mayCreateMany() {
+    return node().status().members().all().keySet().stream()
+        .map(host.monitor()::report)
+        .allMatch(report -> report != null && report.getSkipsIndexes());
+  }
+
   GroupHealth health(GroupRecord group) {
     return GroupRecords.health(
         group, id -> catalog.host(id) != null && host.runs(id, group.getGroup()));
@@ -309,6 +320,14 @@ final class Reconciler implements Ticker.Target {
   // ---- this host's replicas
 
   private void followAll() {
+    // A directory from an earlier time has forgotten that it has led a group's first term.
+    if (!store.isNew()) {
+      catalog.groups().stream()
+          .filter(group -> GroupRecords.isOn(group, config.id()))
+          .map(GroupRecord::getGroup)
+          .filter(group -> store.identity(group) == null)
+          .forEach(missed::add);
+    }
     caughtUp = true;
     Set<Long> all = new TreeSet<>(store.groups());
     catalog.groups().forEach(group -> all.add(group.getGroup()));
@@ -373,7 +392,7 @@ final class Reconciler implements Ticker.Target {
       case CREATE ->
           store
               .create(requireNonNull(wanted), ReplicaStep.memberOn(wanted, config.id()))
-              .then(Mono.defer(() -> groups.start(group, true)))
+              .then(Mono.defer(() -> groups.start(group, !missed.remove(group))))
               .then();
       case ADOPT -> adopt(group, wanted).then(Mono.defer(() -> follow(group, true)));
       case REGISTER ->

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.internal.concurrent;
 
+import io.raftwire.internal.Outlined;
 import io.raftwire.internal.Wakeups;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -61,7 +62,7 @@ public final class SerialExecutor implements Executor {
         pool.wake();
       }
     } else if (!scheduled.get()) {
-      Wakeups.wake(start);
+      Outlined.call(Wakeups::wake, start);
     }
   }
 
@@ -69,7 +70,7 @@ public final class SerialExecutor implements Executor {
   private boolean start() {
     boolean starts = scheduled.compareAndSet(false, true);
     if (starts) {
-      worker.execute(drain);
+      Outlined.call(Executor::execute, worker, drain);
     }
     return starts;
   }

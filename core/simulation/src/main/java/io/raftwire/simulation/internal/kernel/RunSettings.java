@@ -175,6 +175,11 @@ public final class RunSettings {
     limits.put(name, value);
   }
 
+  /** Returns whether an internal limit has got a low value so far. */
+  public boolean isLowered(String name) {
+    return limits.getOrDefault(name, Integer.MAX_VALUE) != Integer.MAX_VALUE;
+  }
+
   /** Returns the run's value of an internal limit, which is picked at its first use. */
   int limit(SimulationLoop loop, String name) {
     return limits.computeIfAbsent(

@@ -101,8 +101,8 @@ final class ReadinessChecker {
   }
 
   /**
-   * Returns for how long a node has run without a message from a member, or from its host during
-   * sleep.
+   * Returns for how long a node has run without a message from a member, or from its host while
+   * that vouches for it.
    */
   private long silence(NodeInstance node, MemberId member) {
     long now = cluster.loop.now();
@@ -116,6 +116,9 @@ final class ReadinessChecker {
     long atWakeUp =
         Math.min(host + cluster.timeouts(1) * 5 / 4, node.wokeAt) + cluster.settings.heartbeat;
     long covered = node.asleep() ? Math.max(host, atWakeUp) : atWakeUp;
+    if (cluster.settings.isLowered("many groups")) {
+      covered = Math.max(covered, Math.min(host, direct + cluster.timeouts(1)));
+    }
     return now - Math.max(Math.max(direct, covered), node.process.raftBlockedUntil());
   }
 

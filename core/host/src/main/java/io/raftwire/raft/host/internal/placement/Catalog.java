@@ -189,6 +189,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
     MemberId to = MemberId.of(command.getTo());
     switch (command.getKind()) {
       case CREATE -> create(command);
+      case CREATE_MANY -> createMany(command);
       case ADOPT -> adopt(command);
       case DELETE -> delete(command.getGroup());
       case OMIT ->
@@ -226,10 +227,23 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
           known.getGroup());
       return;
     }
+    put(place(command).setGroup(command.getGroup()).setClusterId(command.getClusterId()));
+  }
+
+  /** Creates those of a command's groups that are unknown, all on the same hosts. */
+  private void createMany(CatalogCommand command) {
+    GroupRecord placed = place(command).build();
+    long cluster = command.getClusterId();
+    for (long group : command.getGroupsList()) {
+      if (!groups.containsKey(group)) {
+        put(placed.toBuilder().setGroup(group).setClusterId(cluster++));
+      }
+    }
+  }
+
+  private GroupRecord.Builder place(CatalogCommand command) {
     GroupRecord.Builder group =
         GroupRecord.newBuilder()
-            .setGroup(command.getGroup())
-            .setClusterId(command.getClusterId())
             .setReplicas(command.getReplicas())
             .setSkipsIndexes(command.getSkipsIndexes())
             .setPinned(command.getHostsCount() > 0);
@@ -237,7 +251,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
         .forEach(host -> group.addVoters(requireHost(host).value()));
     require(group.getVotersCount() > 0, "hosts: none (expected: one that is not being removed)");
     group.getVotersList().stream().sorted().map(this::describe).forEach(group::addFounders);
-    put(group);
+    return group;
   }
 
   /** Returns those of a command's live hosts that are still available, in order. */

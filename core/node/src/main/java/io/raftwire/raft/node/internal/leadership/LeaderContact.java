@@ -37,6 +37,7 @@ public final class LeaderContact {
   private final RaftState state;
   private final Peers peers;
   private final HostMonitor monitor;
+  private final Vouching vouching;
   private final Divergence divergence;
   private final LongSupplier applied;
   private final boolean extended;
@@ -74,9 +75,14 @@ public final class LeaderContact {
     this.state = state;
     this.peers = peers;
     this.monitor = monitor;
+    this.vouching = new Vouching(node, state, peers, monitor);
     this.divergence = divergence;
     this.applied = applied;
     this.extended = extended;
+  }
+
+  public Vouching vouching() {
+    return vouching;
   }
 
   /** Adds the leader's part to a heartbeat for a member. */
@@ -154,7 +160,7 @@ public final class LeaderContact {
     return leaderHasQuorum
         && state.leader != 0
         && contactTerm == state.term
-        && (isRecent(contactAt) || isCoveredByHost(state.leader));
+        && (holds(contactAt) || isCoveredByHost(state.leader));
   }
 
   /** Times the lag, given the result of {@link #hasLeader}. */
@@ -205,15 +211,15 @@ public final class LeaderContact {
 
   private long leadersReadIndex() {
     // A follower only falls asleep at the leader's commit index.
-    if ((readIndex != 0 && isRecent(readIndexAt)) || isCoveredByHost(state.leader)) {
+    if ((readIndex != 0 && holds(readIndexAt)) || isCoveredByHost(state.leader)) {
       return Math.max(readIndex, state.commitIndex);
     }
     return 0;
   }
 
-  /** Returns whether a member has sent a message recently, or sleeps on a live host. */
+  /** Returns whether a member has sent a message recently, or its host vouches for it. */
   public boolean isInContact(MemberId member) {
-    return peers.isActive(member) || isCoveredByHost(member.value());
+    return peers.isActive(member) || isCoveredByHost(member.value()) || vouching.covers(member);
   }
 
   // The hosts' reports stand in for the group's heartbeats during sleep, and until those have
@@ -221,6 +227,11 @@ public final class LeaderContact {
   private boolean isCoveredByHost(long member) {
     return (asleep || (sleptInTerm == state.term && isRecent(wokeAt)))
         && monitor.generation(member) != 0;
+  }
+
+  /** Returns whether what the leader has stated at some time still holds. */
+  private boolean holds(long time) {
+    return isRecent(time) || vouching.extendsTo(MemberId.of(state.leader), time);
   }
 
   private boolean isRecent(long time) {

@@ -3,6 +3,7 @@
 package io.raftwire.raft.node.internal.leadership;
 
 import io.raftwire.MemberId;
+import io.raftwire.internal.Outlined;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.internal.event.RaftEvent;
 import io.raftwire.raft.internal.rules.TransferAttempts;
@@ -61,6 +62,7 @@ public final class Leadership implements Succession {
 
   private Decision decision =
       new Decision(Condition.NO_LEADER, false, false, false, null, false, History.NONE);
+  private @Nullable Condition decidedProgress;
   private History history = History.NONE;
   // The monitor's revision at the last decision, or -1 if time alone could change that decision.
   private long settledRevision = -1;
@@ -135,10 +137,24 @@ public final class Leadership implements Succession {
     leaderlessTicks = awaitsElection() ? leaderlessTicks + 1 : 0;
     stalled = health.stall() != Health.Stall.NONE;
     reportStall();
+    decideUnlessSettled();
+    previousCommit = state.commitIndex;
+  }
+
+  /** Decides again, unless this member is ready and the facts are unchanged. */
+  public void decideUnlessSettled() {
     if (!isCurrent() || progress() != Condition.READY) {
       decide();
     }
-    previousCommit = state.commitIndex;
+  }
+
+  /**
+   * Decides again if this member has gained or lost its leader, or has caught up or fallen back.
+   */
+  public void decideAfterProgress() {
+    if (progress() != decidedProgress) {
+      decide();
+    }
   }
 
   // The others need not know why this replica cannot lead.
@@ -153,7 +169,8 @@ public final class Leadership implements Succession {
     return stateCheck.get() == Condition.STATE_DIFFERS;
   }
 
-  private boolean isCurrent() {
+  /** Returns whether this member is ready, and no fact has changed since the last decision. */
+  public boolean isCurrent() {
     return settledRevision == monitor.revision() && isSettled();
   }
 
@@ -176,7 +193,7 @@ public final class Leadership implements Succession {
 
   /** Decides from the present facts, and acts on the result. */
   public void decide() {
-    decide(Decision.Request.NONE);
+    Outlined.call(Leadership::decide, this, Decision.Request.NONE);
   }
 
   private void decide(Decision.Request request) {
@@ -184,6 +201,7 @@ public final class Leadership implements Succession {
     long revision = monitor.revision();
     Facts facts = facts(request);
     decision = Decision.of(facts, history);
+    decidedProgress = facts.progress();
     history = decision.history();
     // A member that the leader has no contact with may be the better leader once it responds.
     boolean complete = !state.isLeader() || facts.members().stream().allMatch(Replica::inContact);

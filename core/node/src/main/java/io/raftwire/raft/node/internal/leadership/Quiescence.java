@@ -134,6 +134,10 @@ public final class Quiescence {
       }
       return true;
     }
+    // The followers of a leader that steps down must not rely on its host any longer.
+    if (monitor.own().getPulse() != 0) {
+      callSoon();
+    }
     idleTicks = state.commitIndex == commitAtTick ? Math.min(idleTicks + 1, IDLE_TICKS) : 0;
     commitAtTick = state.commitIndex;
     offering = enabled && idleTicks == IDLE_TICKS && isSettled(state.raft.status());
@@ -192,15 +196,25 @@ public final class Quiescence {
       return admitResponse(message, extension.getQuiescent());
     }
     if (type == MessageType.MsgHeartbeat && extension.getQuiescent() && agree(message)) {
-      ticksToCall = 1;
+      callSoon();
       setAsleep(true);
     } else {
       wake();
       if (type == MessageType.MsgHeartbeat || type == MessageType.MsgApp) {
-        ticksToCall = callTicks;
+        postponeCall();
       }
     }
     return true;
+  }
+
+  /** Notes a message from the leader, or a pulse of its host. */
+  public void postponeCall() {
+    ticksToCall = callTicks;
+  }
+
+  /** Calls the peers with the next tick, unless a leader's message comes first. */
+  public void callSoon() {
+    ticksToCall = 1;
   }
 
   private boolean agree(Message offer) {

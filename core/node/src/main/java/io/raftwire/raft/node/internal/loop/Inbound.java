@@ -6,6 +6,7 @@ import io.raftwire.MemberId;
 import io.raftwire.raft.node.internal.compare.Comparisons;
 import io.raftwire.raft.node.internal.compare.RuleChanges;
 import io.raftwire.raft.node.internal.leadership.Quiescence;
+import io.raftwire.raft.node.internal.leadership.Vouching;
 import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
 import io.raftwire.raft.node.internal.proto.Notice;
 import io.raftwire.raft.node.internal.runtime.HostMonitor;
@@ -20,6 +21,7 @@ final class Inbound {
   private final RaftInput raft;
   private final ProposalGate proposals;
   private final Quiescence quiescence;
+  private final Vouching vouching;
   private final SnapshotManager snapshots;
   private final HostMonitor monitor;
   private final RuleChanges rules;
@@ -29,6 +31,7 @@ final class Inbound {
       RaftInput raft,
       ProposalGate proposals,
       Quiescence quiescence,
+      Vouching vouching,
       SnapshotManager snapshots,
       HostMonitor monitor,
       RuleChanges rules,
@@ -36,6 +39,7 @@ final class Inbound {
     this.raft = raft;
     this.proposals = proposals;
     this.quiescence = quiescence;
+    this.vouching = vouching;
     this.snapshots = snapshots;
     this.monitor = monitor;
     this.rules = rules;
@@ -72,8 +76,10 @@ final class Inbound {
 
   private void receive(Message message, Notice notice) {
     switch (notice.getKindCase()) {
-      case QUIESCENCE ->
-          quiescence.signalled(message.getFrom(), message.getTerm(), notice.getQuiescence());
+      case QUIESCENCE -> {
+        vouching.called(message.getFrom());
+        quiescence.signalled(message.getFrom(), message.getTerm(), notice.getQuiescence());
+      }
       case PROPOSAL_CHECK -> proposals.receiveCheck(message);
       case PROPOSAL_CHECK_RESPONSE -> proposals.checked(notice.getProposalCheckResponse());
       case DIGEST -> wakeIf(comparisons.receive(message.getFrom(), notice.getDigest()));

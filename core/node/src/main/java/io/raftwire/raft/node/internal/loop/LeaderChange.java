@@ -47,7 +47,8 @@ final class LeaderChange {
     this.publishStatus = publishStatus;
     this.proposals = proposals;
     this.reads = reads;
-    this.knownTerm = state.term;
+    // A new log may be marked with term 1, whose leader is yet to come.
+    this.knownTerm = state.commitIndex > state.startIndex ? state.term : 0;
   }
 
   void announce() {

@@ -7,6 +7,7 @@ import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
 import io.raftwire.SendOutcome;
+import io.raftwire.internal.Outlined;
 import io.raftwire.raft.PeerProgress;
 import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.client.ReadConsistency;
@@ -170,20 +171,26 @@ public final class Mailbox
 
   @Override
   public void tick() {
-    executor.runNow(
+    executor.attempt(
         () -> {
           Replica running = replica;
-          if (running != null) {
-            running.tick();
-          } else if (held != null) {
-            requests.expire(false, 0);
-            held.removeIf(Held::isDone);
-            if (held.isEmpty()) {
-
-              worker.ticker.remove(this);
-            }
+          if (running == null || !running.skipTick()) {
+            executor.runNow(this::runTick);
           }
         });
+  }
+
+  private void runTick() {
+    Replica running = replica;
+    if (running != null) {
+      running.tick();
+    } else if (held != null) {
+      requests.expire(false, 0);
+      held.removeIf(Held::isDone);
+      if (held.isEmpty()) {
+        worker.ticker.remove(this);
+      }
+    }
   }
 
   @Override
@@ -550,7 +557,7 @@ public final class Mailbox
     if (running != null) {
       running.afterBurst();
 
-      publish(running.view.status());
+      Outlined.call(Mailbox::publish, this, running.view.status());
     }
   }
 

@@ -89,8 +89,8 @@ final class MemberUpdates {
     }
     state.raft.applyConfChange(ConfChanges.decode(entry));
     peers.update(next, entry.getIndex());
-    // Term 1 only adds the initial members, one by one.
-    if (entry.getTerm() > 1) {
+    // The first entries add the initial members, one by one.
+    if (entry.getTerm() > 1 || entry.getIndex() > state.startIndex + next.all().size()) {
       log.atLevel(node.routine())
           .log(
               "{}: as of index {}, the voters are {} and the learners {}{}",

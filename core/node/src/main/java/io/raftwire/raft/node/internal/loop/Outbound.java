@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.loop;
 
+import io.raftwire.internal.Outlined;
 import io.raftwire.raft.node.internal.leadership.Health;
 import io.raftwire.raft.node.internal.peers.Peers;
 import io.raftwire.raft.node.internal.read.Lease;
@@ -40,11 +41,11 @@ final class Outbound {
   void send(Message message) {
     switch (message.getType()) {
       case MsgSnap -> snapshots.send(message);
-      case MsgHeartbeat -> heartbeats.send(message);
+      case MsgHeartbeat -> Outlined.call(Heartbeats::send, heartbeats, message);
       case MsgHeartbeatResp -> {
         // A leader whose quorum depends on a disk that hangs cannot commit, and must step down.
         if (!health.isDiskHung()) {
-          heartbeats.send(message);
+          Outlined.call(Heartbeats::send, heartbeats, message);
         }
       }
       case MsgPreVote -> {

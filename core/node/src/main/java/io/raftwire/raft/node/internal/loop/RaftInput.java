@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.loop;
 
+import io.raftwire.internal.Outlined;
 import io.raftwire.raft.internal.rules.DeferredMessages;
 import io.raftwire.raft.internal.rules.ElectionPacer;
 import io.raftwire.raft.node.internal.leadership.LeaderContact;
@@ -62,7 +63,11 @@ final class RaftInput {
       deferred.progressed();
     }
     if (filter.accepts(message, extension, now)) {
-      divergence.check(message, state.raft.step(message));
+      Outlined.call(RaftInput::stepRaft, this, message);
     }
+  }
+
+  private void stepRaft(Message message) {
+    divergence.check(message, state.raft.step(message));
   }
 }

@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.loop;
 
+import io.raftwire.internal.Outlined;
 import io.raftwire.internal.Wakeups;
+import io.raftwire.raft.RawNode;
 import io.raftwire.raft.Ready;
 import io.raftwire.raft.internal.rules.DeferredMessages;
 import io.raftwire.raft.internal.rules.ElectionPacer;
@@ -63,10 +65,20 @@ final class ReadyLoop {
     log.evict();
   }
 
+  /** Does what cannot wait for a tick that a replica leaves out; see {@link TickRate}. */
+  void skipTick() {
+    if (state.isLeader()) {
+      state.raft.sendCommitNotices();
+      process();
+    } else if (state.leader != 0) {
+      state.raft.tick();
+    }
+  }
+
   /** Passes the waiting proposals and reads to Raft, and processes what they cause. */
   void sendRequests() {
     do {
-      proposals.send();
+      Outlined.call(ProposalGate::send, proposals);
       if (!proposals.awaitsComparison()) {
         reads.send();
       }
@@ -77,7 +89,7 @@ final class ReadyLoop {
   boolean process() {
     boolean any = false;
     while (hasReady()) {
-      process(state.raft.ready());
+      Outlined.call(ReadyLoop::distribute, this, Outlined.apply(RawNode::ready, state.raft));
       any = true;
     }
     log.flushed();
@@ -89,7 +101,7 @@ final class ReadyLoop {
     return state.raft.hasReady();
   }
 
-  private void process(Ready ready) {
+  private void distribute(Ready ready) {
     long term = state.term;
     long leader = state.leader;
     state.update(ready);
@@ -101,7 +113,7 @@ final class ReadyLoop {
     }
     // The write takes longest, so it starts while the messages are encoded.
     if (ready.append() != null) {
-      persist(ready.append());
+      Outlined.call(ReadyLoop::persist, this, ready.append());
     }
     for (Message message : ready.messages()) {
       if (message.getType() != MessageType.MsgVote) {
@@ -109,7 +121,7 @@ final class ReadyLoop {
       }
     }
     if (!ready.committedEntries().isEmpty()) {
-      commits.dispatch(ready.committedEntries());
+      Outlined.call(Commits::dispatch, commits, ready.committedEntries());
       deferred.progressed();
     }
     requestVotes(ready.messages());
@@ -123,7 +135,7 @@ final class ReadyLoop {
             append,
             () -> {
               onVoteWritten.run();
-              persisted(append);
+              Outlined.call(ReadyLoop::persisted, this, append);
             });
   }
 

@@ -23,6 +23,7 @@ import io.raftwire.raft.node.internal.leadership.Health;
 import io.raftwire.raft.node.internal.leadership.LeaderContact;
 import io.raftwire.raft.node.internal.leadership.Leadership;
 import io.raftwire.raft.node.internal.leadership.Quiescence;
+import io.raftwire.raft.node.internal.leadership.Vouching;
 import io.raftwire.raft.node.internal.log.Divergence;
 import io.raftwire.raft.node.internal.log.LogAppender;
 import io.raftwire.raft.node.internal.log.LogReads;
@@ -78,10 +79,15 @@ final class Replica {
   private final RaftState state;
   private final Proposals proposals;
   private final Quiescence quiescence;
+  private final Vouching vouching;
+  private final EarlyCampaign campaign;
+  private final TickRate rate;
+  private final Requests requests;
   private final DigestReporter reporter;
   private final Heartbeats heartbeats;
   private final Ticks ticks;
   private final ReadyLoop loop;
+  private int recordedProposals = -1;
   private volatile boolean refusesSnapshots;
 
   /**
@@ -99,6 +105,7 @@ final class Replica {
       Requests requests,
       Ticker.Target target) {
     this.node = node;
+    this.requests = requests;
     this.applier = parts.applier();
     SharedParts shared = parts.shared();
     HostMonitor monitor = shared.monitor();
@@ -127,6 +134,7 @@ final class Replica {
     var contact =
         new LeaderContact(
             node, state, peers, monitor, divergence, applier::appliedIndex, mode.isNative());
+    vouching = contact.vouching();
 
     // Commands and reads.
     long earlierPromise = parts.restarted() ? writer.directory().promiseNanos() : 0;
@@ -193,7 +201,7 @@ final class Replica {
             node.electionNanos(),
             bound -> node.random().nextLong(bound),
             () -> state.leader != 0);
-    var campaign = new EarlyCampaign(node, state, peers);
+    campaign = new EarlyCampaign(node, state, peers, monitor);
     var health =
         new Health(
             node, state, new ReplicaResources(parts, state, peers, appender, raftLog, sender));
@@ -221,6 +229,15 @@ final class Replica {
             proposals,
             this::sendHeartbeat);
     quiescence = new Quiescence(node, mode.isNative(), monitor, state, peers, ticks);
+    rate =
+        new TickRate(
+            node,
+            state,
+            peers,
+            vouching,
+            leadership,
+            applier::appliedIndex,
+            () -> proposals.needsTick() || reads.needsTick() || timekeeper.isDue());
     view = new StatusView(node, parts, state, peers, leadership, contact, quiescence);
     Runnable publishStatus = () -> onStatus.accept(view.status());
 
@@ -264,7 +281,8 @@ final class Replica {
     links = new Reachability(node, state, peers, monitor, quiescence, proposals);
     var filter = new MessageFilter(lease, storage, snapshots, leadership, groups);
     var input = new RaftInput(node, state, peers, contact, elections, deferred, filter, divergence);
-    inbound = new Inbound(input, gate, quiescence, snapshots, monitor, rules, comparisons);
+    inbound =
+        new Inbound(input, gate, quiescence, vouching, snapshots, monitor, rules, comparisons);
 
     // The output of the algorithm.
     heartbeats = new Heartbeats(parts, state, peers, quiescence, contact, lease);
@@ -285,12 +303,12 @@ final class Replica {
     ticks.add(reconfiguration::tick, reconfiguration::isIdle);
     // Otherwise a follower could sleep on after a heartbeat that stated a lost quorum.
     ticks.add(campaign::campaignIfDue, () -> !state.isLeader() || contact.leadsQuorum());
-    ticks.add(proposals::tick, proposals::isIdle);
-    ticks.add(() -> tickApplier(contact, health), () -> applier.progress() < 0);
+    ticks.addForCommands(proposals::tick, proposals::isIdle);
+    ticks.addForCommands(() -> tickApplier(contact, health), () -> applier.progress() < 0);
     ticks.add(() -> tickSnapshots(health), snapshots::isIdle);
-    ticks.add(appender::tick, appender::isIdle);
+    ticks.addForCommands(appender::tick, appender::isIdle);
     ticks.add(members::tick, members::isIdle);
-    ticks.add(() -> tickRequests(reads, requests), () -> !requests.hasTimed());
+    ticks.addForCommands(() -> tickRequests(reads), () -> !requests.hasTimed());
 
     peers.update(parts.recovered().members(), snapshot.getIndex());
     node.probe("JOINT_SNAPSHOT_RECOVERED", peers.members().isJoint());
@@ -301,6 +319,10 @@ final class Replica {
     }
 
     campaign.begin(parts);
+    if (campaign.awaitsFounders()) {
+      // The leader may have started first, and would find this member only with its next tick.
+      quiescence.callSoon();
+    }
   }
 
   private RaftConfig raftConfig(ReplicaParts parts, NonBlockingLog raftLog, long applied) {
@@ -365,14 +387,34 @@ final class Replica {
     // A ready member decides at most on its ticks. Any other should become ready without a delay.
     if (leadership.condition() != Condition.READY
         || applier.check().condition() != Condition.READY) {
-      leadership.decide();
+      leadership.decideAfterProgress();
     }
     if (reporter.update()) {
       leadership.decide();
     }
     loop.sendRequests();
     logReads.serve(state.dispatchedIndex);
-    node.recorder().pending(proposals.size());
+    if (recordedProposals != proposals.size()) {
+      recordedProposals = proposals.size();
+      node.recorder().pending(recordedProposals);
+    }
+  }
+
+  /** Precedes each tick, and returns whether the rest of it is left out. */
+  boolean skipTick() {
+    if (!vouching.isEnabled()) {
+      return false;
+    }
+    // A leader with a longer timeout may be quiet for longer than its host vouches for it.
+    if (vouching.tick() && peers.isActive(MemberId.of(state.leader))) {
+      quiescence.postponeCall();
+    }
+    boolean skips = rate.skips(campaign.awaitsFounders() && !requests.hasTimed());
+    node.probe("TICK_SKIPPED", skips);
+    if (skips) {
+      loop.skipTick();
+    }
+    return skips;
   }
 
   /** Advances the timers, unless the replica falls asleep instead. */
@@ -380,6 +422,9 @@ final class Replica {
     view.record();
     if (quiescence.tick()) {
       ticks.tick();
+      if (vouching.isEnabled()) {
+        rate.ticked(ticks::areSteady);
+      }
     }
   }
 
@@ -394,7 +439,7 @@ final class Replica {
     snapshots.serve();
   }
 
-  private void tickRequests(Reads reads, Requests requests) {
+  private void tickRequests(Reads reads) {
     reads.tick();
     logReads.tick();
     requests.expire(state.leader != 0, state.commitIndex - applier.appliedIndex());

@@ -122,7 +122,9 @@ final class StatusView {
         row.setLag(lag);
       }
       Long silent = peers.silentNanos(member.id());
-      if (id == node.id().value() || quiescence.reliesOn(id)) {
+      if (id == node.id().value()
+          || quiescence.reliesOn(id)
+          || contact.vouching().covers(member.id())) {
         row.setSilentNanos(0);
       } else if (silent != null) {
         row.setSilentNanos(silent);

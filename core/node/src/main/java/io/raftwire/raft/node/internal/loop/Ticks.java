@@ -29,6 +29,7 @@ final class Ticks implements Quiescence.Replica {
   private final Consumer<Message> heartbeats;
   private final List<Runnable> ticks = new ArrayList<>();
   private final List<BooleanSupplier> idleChecks = new ArrayList<>();
+  private final List<BooleanSupplier> steadyChecks = new ArrayList<>();
 
   Ticks(
       Ticker ticker,
@@ -56,12 +57,23 @@ final class Ticks implements Quiescence.Replica {
    * idle, so none can be left with work that no tick would finish.
    */
   void add(Runnable tick, BooleanSupplier isIdle) {
+    addForCommands(tick, isIdle);
+    steadyChecks.add(isIdle);
+  }
+
+  /** Adds a part that has work with each command, and needs few ticks while those are applied. */
+  void addForCommands(Runnable tick, BooleanSupplier isIdle) {
     ticks.add(tick);
     idleChecks.add(isIdle);
   }
 
   void tick() {
     ticks.forEach(Runnable::run);
+  }
+
+  /** Returns whether the parts have only commands to work on. */
+  boolean areSteady() {
+    return steadyChecks.stream().allMatch(BooleanSupplier::getAsBoolean);
   }
 
   /** Returns whether a quiescent replica has work that needs ticks. */
@@ -99,6 +111,6 @@ final class Ticks implements Quiescence.Replica {
       proposals.tick();
     }
     // The reports may have changed since the last check, and no tick follows while it sleeps.
-    leadership.decide();
+    leadership.decideUnlessSettled();
   }
 }

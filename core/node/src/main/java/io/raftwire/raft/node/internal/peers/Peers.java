@@ -5,6 +5,7 @@ package io.raftwire.raft.node.internal.peers;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
+import io.raftwire.internal.Outlined;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.internal.proto.Notice;
@@ -229,12 +230,16 @@ public final class Peers implements Roster {
 
   /** Sends a message or drops it, which the transport then reports. */
   public void send(Message message) {
-    transport.send(self, message);
+    Outlined.call(Peers::transmit, this, message);
   }
 
   /** Sends a notice in a term, or drops it. */
   public void send(MemberId to, long term, Notice.Builder notice) {
     send(PeerMessages.of(node.id(), to, notice).setTerm(term).build());
+  }
+
+  private void transmit(Message message) {
+    transport.send(self, message);
   }
 
   public void sendSnapshot(Message snapshot, Flux<ByteBuf> body) {
@@ -288,6 +293,12 @@ public final class Peers implements Roster {
     return last == null ? null : node.now() - last.time;
   }
 
+  /** Returns whether a member's last message is at most some nanoseconds old. */
+  public boolean hasSentWithin(MemberId id, long nanos) {
+    Contact last = lastContact(id.value());
+    return last != null && node.now() - last.time <= nanos;
+  }
+
   @Override
   public boolean isActive(MemberId id) {
     return isActiveSince(id, node.now() - node.electionNanos());
@@ -297,9 +308,7 @@ public final class Peers implements Roster {
   public boolean isActiveSince(MemberId id, long since) {
     Contact last = lastContact(id.value());
     return id.equals(node.id())
-        || (last != null
-            && last.time - since >= 0
-            && node.now() - last.time <= node.electionNanos());
+        || (last != null && last.time - since >= 0 && hasSentWithin(id, node.electionNanos()));
   }
 
   /** Returns whether the transport would accept an append of a size. From any thread. */

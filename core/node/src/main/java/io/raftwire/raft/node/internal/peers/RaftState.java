@@ -25,7 +25,7 @@ public final class RaftState {
 
   public long dispatchedTerm;
 
-  /** The term of the last entry that Raft knows to be applied. */
+  /** The term of the last entry that Raft knows to be applied; 0 for a new leader. */
   public long appliedTerm;
 
   // The dispatched commands that precede another one in their entry, and the latest entry's share.
@@ -49,6 +49,8 @@ public final class RaftState {
     if (ready.softState() != null) {
       role = ready.softState().role();
       leader = ready.softState().leader();
+      // The founders' entries have the first leader's term, but only its own show it has a quorum.
+      appliedTerm = isLeader() ? 0 : appliedTerm;
     }
   }
 

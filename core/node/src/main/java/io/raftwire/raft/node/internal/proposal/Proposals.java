@@ -259,6 +259,11 @@ public final class Proposals {
     return pending.isEmpty() && window.isEmpty();
   }
 
+  /** Returns whether a proposal waits for the next tick. */
+  public boolean needsTick() {
+    return blocked || throttled || !held.isEmpty();
+  }
+
   /** Gives up the group's share of its link's window. */
   public void close() {
     window.leave();

@@ -151,6 +151,11 @@ public final class Reads {
     attempts.retry();
   }
 
+  /** Returns whether a tick would repeat the request for a read index. */
+  public boolean needsTick() {
+    return !unconfirmed.isEmpty();
+  }
+
   public void tick() {
     retry();
     unconfirmed.removeIf(Waiter::purge);

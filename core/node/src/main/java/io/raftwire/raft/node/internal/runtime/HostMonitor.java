@@ -58,6 +58,9 @@ public final class HostMonitor {
   // This keeps a report within one packet.
   private static final int MAX_LISTED_GROUPS = 32;
 
+  // With fewer groups, their ticks and heartbeats cost little.
+  private static final int MIN_GROUPS_FOR_PULSE = 64;
+
   // Every decision of every group searches a report's lists, so longer ones would stall Raft.
   private static final int MAX_REPORT_BYTES = 8 << 10;
 
@@ -172,8 +175,8 @@ public final class HostMonitor {
   }
 
   /**
-   * Returns a number that increases after any report has changed, apart from its clock and its
-   * counters. Read it before the reports.
+   * Returns a number that increases after a generation or a report has changed, apart from its
+   * clock and its counters. Read it before the reports.
    */
   public long revision() {
     return revision.get();
@@ -217,6 +220,16 @@ public final class HostMonitor {
   public long generation(long member) {
     Remote remote = remote(MemberId.of(member));
     return remote == null ? 0 : remote.generation;
+  }
+
+  /**
+   * Returns a number that grows with each heartbeat interval in which all Raft threads of a
+   * member's host tick. It is 0 unless that is another live host, with many groups.
+   */
+  public long pulse(MemberId member) {
+    Remote remote = remote(member);
+    MemberReport report = remote == null ? null : remote.report;
+    return report == null ? 0 : report.getPulse();
   }
 
   /** Returns whether a peer's log hangs, or it is silent to all processes that report. */
@@ -410,6 +423,9 @@ public final class HostMonitor {
     remote.zone = report.getZone();
     remote.report = report;
     revise(before, report);
+    if (generation != remote.generation) {
+      revision.incrementAndGet();
+    }
     if (before == null || generation != remote.generation || differ(before, report)) {
       changed();
     }
@@ -448,6 +464,7 @@ public final class HostMonitor {
         .clearClockMillis()
         .clearReceiveProgress()
         .clearLeaders()
+        .clearPulse()
         .clearSpareBytes()
         .clearBusiestGroup()
         .clearCommandNanos()
@@ -531,11 +548,9 @@ public final class HostMonitor {
   private MemberReport.Builder describe(MemberReport.Builder report) {
     Pace disk = writer.pace();
     // The first worker is skipped: it runs this method, so it is not stalled.
-    boolean stalled =
-        disk.isStalled()
-            || workers.stream()
-                .skip(1)
-                .anyMatch(worker -> worker.ticker.overdueNanos() > report.getElectionNanos());
+    long overdueNanos =
+        workers.stream().skip(1).mapToLong(one -> one.ticker.overdueNanos()).max().orElse(0);
+    boolean stalled = disk.isStalled() || overdueNanos > report.getElectionNanos();
     if (stalled && !report.getStalled()) {
       String part = disk.isStalled() ? "the write-ahead log" : "a Raft thread";
       log.atLevel(level(Level.WARN)).log("{}: {} makes no progress", config, part);
@@ -545,6 +560,7 @@ public final class HostMonitor {
     if (config.addressing() == Addressing.BY_HOST) {
       report.setSpareBytes(writer.volume().spareForReplicas());
       report.setAwaitsSpace(awaitsSpace);
+      describePulse(report, overdueNanos);
       describeSizes(report);
       visitStores();
     }
@@ -561,6 +577,17 @@ public final class HostMonitor {
         .setStoppedGroups(nextRange(groups.stopped(), report.getStoppedGroups().getUntil()))
         .setLeaders(groups.leaders())
         .setClientUrl(clientUrl);
+  }
+
+  // A pulse stays once it has begun, since the peers' leaders count on this host's followers.
+  private void describePulse(MemberReport.Builder report, long overdueNanos) {
+    boolean begins =
+        config.quiescence()
+            && groups.isStarted()
+            && groups.size() >= config.environment().limit("many groups", MIN_GROUPS_FOR_PULSE);
+    if ((begins || report.getPulse() != 0) && overdueNanos < config.heartbeatInterval().toNanos()) {
+      report.setPulse(report.getPulse() + 1);
+    }
   }
 
   private void describePace(MemberReport.Builder report) {

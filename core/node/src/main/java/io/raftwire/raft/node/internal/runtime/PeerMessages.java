@@ -5,6 +5,7 @@ package io.raftwire.raft.node.internal.runtime;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import io.raftwire.MemberId;
+import io.raftwire.internal.Outlined;
 import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
 import io.raftwire.raft.node.internal.proto.Notice;
 import io.raftwire.raftpb.Message;
@@ -59,10 +60,14 @@ public final class PeerMessages {
 
   /** Returns a message's extension, which is empty if it is missing or malformed. */
   public static HeartbeatExtension extension(Message message) {
+    return message.getUnknownFields().equals(UnknownFieldSet.getDefaultInstance())
+        ? HeartbeatExtension.getDefaultInstance()
+        : Outlined.apply(PeerMessages::parseExtension, message);
+  }
+
+  private static HeartbeatExtension parseExtension(Message message) {
     try {
-      return message.getUnknownFields().equals(UnknownFieldSet.getDefaultInstance())
-          ? HeartbeatExtension.getDefaultInstance()
-          : HeartbeatExtension.parseFrom(message.getUnknownFields().toByteString());
+      return HeartbeatExtension.parseFrom(message.getUnknownFields().toByteString());
     } catch (InvalidProtocolBufferException e) {
       return HeartbeatExtension.getDefaultInstance();
     }

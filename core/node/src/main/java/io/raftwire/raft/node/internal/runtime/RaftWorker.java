@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.runtime;
 
+import io.raftwire.internal.Outlined;
 import io.raftwire.internal.Wakeups;
 import io.raftwire.raft.internal.concurrent.SerialExecutor;
 import io.raftwire.raft.node.internal.concurrent.Isolation;
@@ -131,9 +132,10 @@ public final class RaftWorker implements Executor {
       attempt(task);
     }
 
-    private void attempt(Runnable task) {
+    /** Like {@link #runNow}, for a task that leaves nothing to do after the burst. */
+    public void attempt(Runnable task) {
       try {
-        task.run();
+        Outlined.call(Runnable::run, task);
       } catch (Throwable e) {
         onError.accept(e);
       } finally {

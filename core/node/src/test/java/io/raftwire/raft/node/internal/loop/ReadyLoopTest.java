@@ -723,7 +723,7 @@ class ReadyLoopTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, 5, 1", "true, 4, 0", "false, 5, 0"})
+  @CsvSource({"true, 6, 1", "true, 5, 0", "false, 5, 0"})
   void aFollowerOnAHostAsksForACommitIndexThatItAwaits(boolean onHost, long index, int requests) {
     (onHost ? replica.onHost() : replica).follow();
 
@@ -1130,7 +1130,7 @@ class ReadyLoopTest {
     replica.onHost().follow();
     replica.sleep();
     replica.heartbeat(HeartbeatExtension.newBuilder().setQuiescent(true));
-    assertThat(replica.sent(MsgHeartbeatResp)).extracting(Message::getCommit).containsExactly(4L);
+    assertThat(replica.sent(MsgHeartbeatResp)).extracting(Message::getCommit).containsExactly(5L);
 
     replica.reports.remove(2L);
 

@@ -5,6 +5,7 @@ package io.raftwire.raft.storage.internal.wal;
 import static java.util.Objects.requireNonNull;
 
 import io.raftwire.MemberId;
+import io.raftwire.internal.Outlined;
 import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.raft.storage.internal.file.CorruptedDataException;
 import io.raftwire.raft.storage.internal.identity.Identity;
@@ -471,7 +472,7 @@ public final class WriteAheadLog {
       throw new IllegalStateException(directory + " has no owner yet");
     }
     try {
-      write.to(writer);
+      Outlined.call(Write::to, write, writer);
     } catch (IOException e) {
       failure = e;
       throw new IOException("cannot write the log in " + directory + ": " + e, e);
