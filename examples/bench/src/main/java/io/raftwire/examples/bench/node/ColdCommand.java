@@ -37,7 +37,8 @@ import picocli.CommandLine.Option;
         """
 
         The load begins once each host has started all its groups, and covers the groups that \
-        have a leader. The report has the time until that first command.
+        have a leader. The report has the time until that first command, and until every group \
+        had a leader.
         """,
     mixinStandardHelpOptions = true)
 public final class ColdCommand implements Callable<Integer> {
@@ -96,10 +97,12 @@ public final class ColdCommand implements Callable<Integer> {
    * The result of one run.
    *
    * @param readySeconds the time until the first proposal
+   * @param ledSeconds the time until every group had a leader; infinite if that was never seen
    * @param rate the commands per second since the start of the processes
    * @param lastRate the commands per second in the last round
    */
-  private record Run(double readySeconds, double rate, double lastRate, long failures) {}
+  private record Run(
+      double readySeconds, double ledSeconds, double rate, double lastRate, long failures) {}
 
   ColdCommand() {}
 
@@ -144,7 +147,7 @@ public final class ColdCommand implements Callable<Integer> {
     } while (GroupsCommand.since(start) < seconds);
     double rate = processes.acknowledged() / GroupsCommand.since(start);
     processes.checkApplied();
-    return new Run(ready, rate, lastRate, 0); // a failed command aborts the run
+    return new Run(ready, ready, rate, lastRate, 0); // a failed command aborts the run
   }
 
   private Run measureHosts(Library library, Workspace workspace)
@@ -168,18 +171,20 @@ public final class ColdCommand implements Callable<Integer> {
     }
     double ready = GroupsCommand.since(start);
     double lastRate;
+    double allLed = Double.POSITIVE_INFINITY;
     long failures = 0;
     do {
       // A wait for the last election would penalize the library with the longest timeout.
       List<BitSet> leaders = hosts.leaders();
       int led = leaders.stream().mapToInt(BitSet::cardinality).sum();
+      allLed = led < groups ? allLed : Math.min(allLed, GroupsCommand.since(start));
       long millis = led < groups ? SHORT_ROUND_MILLIS : roundMillis(start);
       Writes writes = hosts.write(new Workload(false, led), millis, leaders);
       lastRate = writes.rate();
       failures += writes.failures();
     } while (GroupsCommand.since(start) < seconds);
     double rate = (hosts.acknowledged() - before) / GroupsCommand.since(start);
-    return new Run(ready, rate, lastRate, failures);
+    return new Run(ready, allLed, rate, lastRate, failures);
   }
 
   /** Returns the duration of the next round. The last one takes the remainder too. */
@@ -192,8 +197,8 @@ public final class ColdCommand implements Callable<Integer> {
     List<Run> last = List.copyOf(results.values()).get(results.size() - 1);
     System.out.printf("%nThe first %d s, medians of %d runs:%n%n", seconds, runs);
     System.out.println(
-        "| Contender | First proposal | Commands | In the last round | Failed | Ratio | In each run |");
-    System.out.println("|---|---|---|---|---|---|---|");
+        "| Contender | First proposal | All led | Commands | In the last round | Failed | Ratio | In each run |");
+    System.out.println("|---|---|---|---|---|---|---|---|");
     results.forEach(
         (library, own) -> {
           Samples ratios =
@@ -212,8 +217,9 @@ public final class ColdCommand implements Callable<Integer> {
   private static String format(List<Run> runs) {
     return String.format(
         Locale.ROOT,
-        "%.1f s | %,.0f/s | %,.0f/s | %d",
+        "%.1f s | %.1f s | %,.0f/s | %,.0f/s | %d",
         median(runs, Run::readySeconds),
+        median(runs, Run::ledSeconds),
         median(runs, Run::rate),
         median(runs, Run::lastRate),
         runs.stream().mapToLong(Run::failures).sum());

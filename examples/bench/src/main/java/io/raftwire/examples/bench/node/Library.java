@@ -29,6 +29,9 @@ enum Library {
   /** Raftwire with the JVM options that its guide recommends for many groups. */
   RAFTWIRE_TUNED("Raftwire"),
 
+  /** Raftwire with Dragonboat's timers: a heartbeat per second, and an election timeout of five. */
+  RAFTWIRE_PATIENT("Raftwire"),
+
   /** Raftwire without TLS. */
   RAFTWIRE_PLAIN("Raftwire"),
 
@@ -37,6 +40,9 @@ enum Library {
 
   /** The composed service of that other build. */
   COMPOSED_BASELINE("Composed");
+
+  /** The system property with the election timeout of Raftwire's hosts. */
+  static final String ELECTION_SECONDS = "election.seconds";
 
   /** As in core/docs/deploy.md#jvm-options. */
   static final List<String> TUNED_OPTIONS =
@@ -125,6 +131,9 @@ enum Library {
 
   private List<String> jvmOptions(List<String> given) {
     List<String> options = new ArrayList<>(this == RAFTWIRE_TUNED ? TUNED_OPTIONS : List.of());
+    if (this == RAFTWIRE_PATIENT) {
+      options.add("-D" + ELECTION_SECONDS + "=5");
+    }
     options.addAll(isOurs() ? given : List.of());
     return options;
   }

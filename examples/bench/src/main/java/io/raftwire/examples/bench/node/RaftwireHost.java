@@ -43,17 +43,14 @@ final class RaftwireHost extends GroupHost {
             .directory(directory)
             .urls(urls(port))
             .initialMembers(hosts)
+            .electionTimeout(Duration.ofSeconds(Long.getLong(Library.ELECTION_SECONDS, 1)))
             .transport(HttpMultiplexTransport.factory(Deployment::secure))
             .recorder(RaftwireMetrics.ofHost(registry))
             .build();
     host.start().block();
     if (port == ports.get(0) && host.catalog().storedGroups().isEmpty()) {
       // The other hosts' processes may still be starting.
-      host.found()
-          .retry(10)
-          .thenMany(Flux.range(0, groups))
-          .flatMap(group -> host.createGroup(group).retry(10))
-          .blockLast();
+      host.found().retry(10).then(host.admin().createGroups(0, groups).retry(10)).block();
     }
     Flux.interval(Duration.ZERO, Duration.ofMillis(100))
         .any(tick -> host.replicas().size() == groups)
