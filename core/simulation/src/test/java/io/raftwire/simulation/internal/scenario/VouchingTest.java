@@ -171,7 +171,7 @@ class VouchingTest {
         });
   }
 
-  // Such a host cannot tell whether its directory is a copy from before it has led that term.
+  // Such a host may have a copy of its directory from before it has led that term.
   @Test
   void aHostThatHasMissedACreationDoesNotLeadTheFirstTerm() {
     GroupScript.simulate(
